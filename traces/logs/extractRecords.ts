@@ -45,7 +45,10 @@ const KEPT: ReturnedEvent = { action: "kept" };
 export class RecordExtractor {
   readonly ledger: RecordLedger;
   /** By `file:line`, the facts of the records that `fromLog` has kept, and their text if it has long numbers. */
-  readonly facts = new Map<string, RecordFacts & { readonly text: string | undefined }>();
+  readonly facts = new Map<
+    string,
+    RecordFacts & { readonly text: string | undefined; readonly startsWithJson: boolean | undefined }
+  >();
   /** By `file:line`, the times of the records that share a line. An event cites only the line. */
   readonly sharedLines = new Map<string, PrintedTime[]>();
   readonly #partClock = new PartClock();
@@ -227,6 +230,7 @@ export class RecordExtractor {
         printed,
         isCut,
         isRepeat,
+        startsWithJson: record.startsWithJson,
         text: longNumerals(text).length > 0 ? (earlierText ?? "") + text : earlierText,
       });
   }

@@ -1,9 +1,10 @@
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { writeFiles } from "../fixtures/writeFiles.ts";
 import type { Trace } from "../format/trace.ts";
 import { fromHistory } from "../histories/fromHistory.ts";
 import type { Result } from "../problem.ts";
-import { toConverter } from "./converters/converter.ts";
+import { toConverter, type LogConverter } from "./converters/converter.ts";
 import { EventsWithDoubts, type Convert } from "./converters/convertResult.ts";
 import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromLog, FromRun, LogEvent } from "./logEvent.ts";
@@ -20,19 +21,23 @@ const warningsOf = (traces: Result<readonly Trace[]>): readonly string[] =>
 const write = (lines: readonly string[]): readonly string[] =>
   writeFiles({ "a.log": `${lines.join("\n")}\n` });
 
-const byFromLog = async (lines: readonly string[], convert: Convert): Promise<readonly string[]> =>
-  warningsOf(
-    await readLog(write(lines), { spec: "S", fromLog: { convert, keepsEarlier: true, maySkip: ["*"] } }),
-  );
+const converterOf = (convert: Convert | LogConverter): LogConverter =>
+  typeof convert === "function" ? { convert, keepsEarlier: true, maySkip: ["*"] } : convert;
+
+const byFromLog = async (
+  lines: readonly string[],
+  convert: Convert | LogConverter,
+): Promise<readonly string[]> =>
+  warningsOf(await readLog(write(lines), { spec: "S", fromLog: converterOf(convert) }));
 
 const byFromRun = async (
   lines: readonly string[],
-  convert: Convert,
+  convert: Convert | LogConverter,
   fromRun: FromRun = (records) => records,
 ): Promise<readonly string[]> => {
   const run = await readRunLogs(write(lines), {
     spec: "S",
-    fromLog: { convert, keepsEarlier: true, maySkip: ["*"] },
+    fromLog: converterOf(convert),
     fromRun,
   });
   return warningsOf(run.ok ? { ok: true, value: run.value.traces } : run);
@@ -51,6 +56,26 @@ describe.each([
           ]);
     expect(await read(["sure", "a", "a", "b"], convert)).toEqual(["CFG126:2", "CFG126:4"]);
   });
+
+  test("a function for objects is refused if text follows the JSON of every line", () =>
+    fc.assert(
+      fc.property(
+        fc.array(fc.nat(), { minLength: 1, maxLength: 3 }),
+        fc.constantFrom(" host=a", "\t[app]", " # note", " (pod-1)"),
+        fc.constantFrom("args", "state", "before"),
+        async (values, suffix, section) => {
+          const lines = values.map((x) => `{"x":${x}}${suffix}`);
+          const toEvent = (record: unknown) => ({
+            action: "A",
+            [section]: { x: (record as { x: number }).x },
+          });
+          expect(await read(lines, toConverter(toEvent))).toContain("CFG102:1");
+          const parse = (line: unknown) => toEvent(JSON.parse(String(line).replace(suffix, "")));
+          expect(await read(lines, toConverter(parse))).toEqual([]);
+        },
+      ),
+      { numRuns: 12 },
+    ));
 
   const LINES = ["n=1 id=a id=a", "n=2 id=a id=b s.t=1", "n=3 s.t=1 s.t=2"];
 

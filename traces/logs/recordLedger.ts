@@ -95,8 +95,10 @@ export class RecordLedger {
   }
 
   /** Refuses an event in which `undefined` would switch off a check. Every route calls this. */
-  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace): void {
-    const lacking = isStep(event) ? this.#undefinedValues?.check(event, { file, line }) : undefined;
+  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace, startsWithJson?: boolean): void {
+    const lacking = isStep(event)
+      ? this.#undefinedValues?.check(event, { file, line }, startsWithJson)
+      : undefined;
     if (lacking !== undefined) this.counter.refuse(lacking, { file, line, ...lacking });
     if (event.action === undefined ? !isFailedLookup(event) : event.step === undefined) return;
     const place = { file, line, run };

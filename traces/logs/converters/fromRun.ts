@@ -75,9 +75,11 @@ export const readRunLogs = async (
       message: "fromLog and fromRun in the config file returned no event for these logs",
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
-  const { ledger } = extractor;
-  for (const event of events.map(normalizeEvent))
-    ledger.checkUndefined(event, ledger.placeOf(event, [event]));
+  const { ledger, facts } = extractor;
+  for (const event of events.map(normalizeEvent)) {
+    const { startsWithJson } = facts.get(`${event.file}:${event.line}`) ?? {};
+    ledger.checkUndefined(event, ledger.placeOf(event, [event]), startsWithJson);
+  }
   ledger.end();
   const undefinedValues = ledger.counter.takeProblems();
   if (undefinedValues.length > 0) return failure(...undefinedValues);

@@ -2,6 +2,7 @@ import { excerpt } from "../../format/jsonValue.ts";
 import type { Problem } from "../../problem.ts";
 import type { LogLine, ReturnedEvent } from "../logEvent.ts";
 import { fieldsOfPartial } from "../partialValues.ts";
+import { hasOnlyUndefinedValues } from "./eventFields.ts";
 
 /** Bounds the memory, if the names are ids. */
 const MAX_NAMES = 10_000;
@@ -20,11 +21,13 @@ type ActionUses = Readonly<Record<"args" | "state" | "before" | "fields" | "part
 export class UndefinedValues {
   readonly #byAction = new Map<unknown, ActionUses>();
 
-  /** Returns CFG102, at the event that lacks the value. */
-  check(event: ReturnedEvent, place: LogLine): Problem | undefined {
+  /** Returns CFG102, at the event that lacks the value. `startsWithJson` describes the event's record. */
+  check(event: ReturnedEvent, place: LogLine, startsWithJson = false): Problem | undefined {
     // The parts of a step, and the invocation and the response of an operation, complete each other.
     if (event.step !== undefined || (event.began === undefined) !== (event.ended === undefined))
       return undefined;
+    // A function for objects finds no field in such a line. If all lines are alike, no other event shows that.
+    if (startsWithJson && hasOnlyUndefinedValues(event)) return { ...UNPARSED_LINE, ...place };
     const uses = this.#byAction.get(event.action) ?? this.#addAction(event.action);
     if (uses === undefined) return undefined;
     const check: Check = { event, place, problem: undefined };
@@ -75,6 +78,14 @@ const note = (check: Check, uses: Uses, name: string, value: unknown): void => {
     if (uses.size < MAX_NAMES) uses.set(name, value !== undefined || check.place);
   } else if ((known === true) !== (value !== undefined))
     check.problem ??= describe(name, check.event, known === true ? check.place : known);
+};
+
+const UNPARSED_LINE: Problem = {
+  code: "CFG102",
+  message:
+    "all values of this event are undefined; text follows the JSON of this line, so fromLog receives a string",
+  repair:
+    'Read its fields with parseExactJson(line.slice(0, line.lastIndexOf("}") + 1)). If the event has no values, omit their keys.',
 };
 
 const describe = (name: string, { action }: ReturnedEvent, place: LogLine): Problem => ({

@@ -106,5 +106,6 @@ const UNREAD_TIME = {
 
 const MISSING_TIME = {
   message: "skew is set, but no event of this record has a time",
-  repair: "Return its time as at. If the record has none, acknowledge VAC015.",
+  repair:
+    'Return its time as at. If no record has one, set "skew" to "unknown"; if only some have none, acknowledge VAC015.',
 };

@@ -38,7 +38,9 @@ export const proposeDeclarations = async (
   const mergeChoices = lacksMerge ? [MERGE_CHOICE] : [];
   if (fromLog?.patterns === undefined) {
     const { maySkip, hasCauses, hasTimes } = await proposeSkips(runs, converters, signal);
-    const asksSkew = (lacksSkew && !hasCauses) || errors.some(({ code }) => code === "CFG134");
+    const asksSkew =
+      (lacksSkew && !hasCauses) ||
+      (!declaresSkew(declarations) && errors.some(({ code }) => code === "CFG134"));
     const timeStep = hasTimes ? undefined : "fromLog must return the time of each record as at";
     return {
       declarations: maySkip ? { maySkip } : {},

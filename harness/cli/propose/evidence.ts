@@ -2,10 +2,11 @@ import { findPartialMatch } from "../../../traces/logs/patterns/hiddenSteps.ts";
 import type { TextMatch } from "../../../traces/logs/patterns/matchPattern.ts";
 import { isUnchecked, TIME_TARGET, withoutUnchecked } from "../../../traces/logs/patterns/parsePattern.ts";
 import type { PatternRow, PatternTable } from "../../../traces/logs/patterns/patternTypes.ts";
+import { stemsOf } from "../../common/words.ts";
 
 export type Side = "before" | "after";
 
-/** What the other lines of the logs show. */
+/** What the other lines of the logs, and the spec, show. */
 export interface Evidence {
   /** Whether some row reads this text as a value. */
   readonly isValue: (text: string) => boolean;
@@ -13,9 +14,15 @@ export interface Evidence {
   readonly isDeclared: (word: string) => boolean;
   /** Whether some line shows that this value has no further word on that side. */
   readonly isWhole: (value: string, side: Side) => boolean;
+  /** Whether a message has a word from the name of an action that no row takes. */
+  readonly namesUnmappedAction: (message: string) => boolean;
 }
 
-export const collectEvidence = (table: PatternTable, records: readonly unknown[]): Evidence => {
+export const collectEvidence = (
+  table: PatternTable,
+  records: readonly unknown[],
+  unmappedActions: readonly string[],
+): Evidence => {
   const steps = table.rows.filter(({ isChecked }) => isChecked);
   const values = new Set<string>();
   const whole = { before: new Set<string>(), after: new Set<string>() };
@@ -44,7 +51,9 @@ export const collectEvidence = (table: PatternTable, records: readonly unknown[]
           .match(/[\p{L}\d]+/gu) ?? [],
     ),
   );
+  const actionStems = new Set(unmappedActions.flatMap(stemsOf).filter((stem) => /^\p{L}{2}/u.test(stem)));
   return {
+    namesUnmappedAction: (message) => stemsOf(message).some((stem) => actionStems.has(stem)),
     isValue: (text) => values.has(text),
     isDeclared: (word) => words.has(word.toLowerCase()),
     isWhole: (value, side) => whole[side].has(value),

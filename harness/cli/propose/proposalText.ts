@@ -19,7 +19,7 @@ export const formatProposal = (proposal: Proposal, configFile: string): readonly
       : [`Paste this into ${escapeLine(path.basename(configFile))}, in place of any such keys:`, ...keys]),
     ...(skips
       ? [
-          `Read it first: a line that ${rows.length > 0 ? "a row with null" : "maySkip"} describes is taken to be no step.`,
+          `Read ${rows.length > 0 ? "every new row with null" : "every new entry of maySkip"} first. Its lines are skipped unchecked, and only you know whether they are steps.`,
         ]
       : []),
     ...(rows.some(({ action }) => action !== null && action !== OPEN_ACTION)

@@ -89,6 +89,26 @@ describe("rows", () => {
     expect((await propose([["seat reserved by bob"]], tableOf(rows))).rows).toMatchObject([{ action: "?" }]);
   });
 
+  test("a line with a word of an action that has no row is left to the user", async () => {
+    const lines = ["Switching to leader", "Sending out voteRequests", "Server is ready"];
+    const declared = { ...splitSettings(tableOf(VOTE)), unmappedActions: ["BecomeLeader", "RequestVote"] };
+    const files = writeFiles({ "a.log": `${lines.join("\n")}\n` });
+    const { declarations } = await proposeDeclarations([files], declared, []);
+    expect(actionsAfter(declarations, VOTE, lines)).toEqual(["?", "?", null]);
+  });
+
+  test("a header without a message gets the empty row, which skips no other line", async () => {
+    const [header, lines] = ["<{_}> [{_}]", ["<1> [INF] vote for a", "<1> [INF] ", "<1> [INF]"]];
+    const { declarations } = await propose([lines], tableOf(VOTE, header));
+    expect(declarations).toEqual({ patterns: { ...VOTE, "": null } });
+    expect(actionsAfter({ ...declarations, header }, VOTE, [...lines, "<1> [INF] tick"])).toEqual([
+      "Vote",
+      null,
+      null,
+      "refused",
+    ]);
+  });
+
   test("precede a star that would skip their lines", async () => {
     const [rows, lines] = [{ ...VOTE, "*": null }, ["vote for a in round 7", "tick"]];
     expect(actionsAfter((await propose([lines], tableOf(rows))).declarations, rows, lines)).toEqual([

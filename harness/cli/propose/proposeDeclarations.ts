@@ -20,12 +20,17 @@ export interface Proposal {
   readonly unsettled?: string | undefined;
 }
 
+interface Declared extends Pick<Project, "declarations" | "converters"> {
+  /** The actions of the spec that no row takes. */
+  readonly unmappedActions?: readonly string[];
+}
+
 type Runs = readonly (readonly string[])[];
 
 /** Reads the logs, and tries each proposal on them. Each of `runs` has the files that `merge` would make one run. */
 export const proposeDeclarations = async (
   runs: Runs,
-  { declarations, converters }: Pick<Project, "declarations" | "converters">,
+  { declarations, converters, unmappedActions = [] }: Declared,
   errors: readonly Problem[],
   signal?: AbortSignal,
 ): Promise<Proposal> => {
@@ -55,7 +60,7 @@ export const proposeDeclarations = async (
   const table = withHeader(fromLog.patterns, headers[0]);
   const { patterns, rows, unsettled } = await proposeRows(
     runs.flat(),
-    { ...fromLog, patterns: table },
+    { ...fromLog, patterns: table, unmappedActions },
     sample,
     signal,
   );

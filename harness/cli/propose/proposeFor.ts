@@ -10,13 +10,14 @@ import { expandGlobs } from "../session/userFiles.ts";
 import { formatProposal } from "./proposalText.ts";
 import { proposeDeclarations, type Proposal } from "./proposeDeclarations.ts";
 import type { ProposalRequest } from "./request.ts";
+import { findUnmappedActions } from "./unmappedActions.ts";
 
 /** Proposes declarations for the logs of a command. Returns undefined if there is nothing to add to its errors. */
 export const proposeFor = async (
   errors: readonly Problem[],
   request: ProposalRequest,
 ): Promise<{ readonly proposal: Proposal; readonly lines: readonly string[] } | undefined> => {
-  const { options, signal } = request;
+  const { options, context } = request;
   // Whatever goes wrong here, the errors of the command stand.
   const result = await catchProblems(async () => {
     const found = await findRefusedLogs(await selectProjects(options), errors, request);
@@ -24,11 +25,13 @@ export const proposeFor = async (
     // A converter may have kept state from the first reading.
     const project = await claimFunctions(found.project, options);
     const merge = options.merge ?? (options.everyOrder === true || project.declarations.merge);
+    const unmapped = await catchProblems(() => findUnmappedActions(project, request));
+    const unmappedActions = unmapped.ok ? unmapped.value : [];
     const proposal = await proposeDeclarations(
       found.runs,
-      { ...project, declarations: { ...project.declarations, merge } },
+      { ...project, declarations: { ...project.declarations, merge }, unmappedActions },
       errors,
-      signal,
+      context.signal,
     );
     const lines = formatProposal(proposal, project.declaredIn.file ?? "");
     return lines.length === 0 ? undefined : { proposal, lines };

@@ -24,17 +24,22 @@ interface ProposedRows {
   readonly unsettled: string | undefined;
 }
 
+interface Declared extends Pick<LogConverter, "maySkip"> {
+  readonly patterns: PatternTable;
+  readonly unmappedActions: readonly string[];
+}
+
 /** Beyond this number of new rows, the next check proposes more. */
 const MAX_NEW_ROWS = 300;
 
 export const proposeRows = async (
   files: readonly string[],
-  { patterns: table, maySkip }: Pick<LogConverter, "maySkip"> & { readonly patterns: PatternTable },
+  { patterns: table, maySkip, unmappedActions }: Declared,
   sample: readonly unknown[],
   signal?: AbortSignal,
 ): Promise<ProposedRows> => {
   const counter = new RecordCounter({ patterns: table, maySkip });
-  const added = new NewRows(table, collectEvidence(table, sample));
+  const added = new NewRows(table, collectEvidence(table, sample, unmappedActions));
   let unsettled: string | undefined;
   const yieldToEventLoop = createYielder();
   for (const file of files)
@@ -89,7 +94,9 @@ class NewRows {
     const partial = findPartialMatch(this.#steps, texts);
     const candidates = partial
       ? extendedCandidates(partial, this.#evidence)
-      : skipCandidates(texts[0] ?? "", this.#table, this.#evidence);
+      : texts[0] === ""
+        ? [{ pattern: "", action: null }]
+        : skipCandidates(texts[0] ?? "", this.#table, this.#evidence);
     for (const { pattern, action } of candidates) {
       const trial = this.#trials.get(pattern) ?? this.#createTrial({ pattern, action });
       const match = trial?.find(record)?.match;

@@ -62,7 +62,7 @@ export const skipCandidates = (
   const hasHeader = headers.some(({ match }) => match !== undefined);
   const message = messageIn(line, hasHeader) || line.trim();
   const tokens = shapeWithWord(tokensOf(message, evidence), evidence);
-  const action = mayBeStep(message, rows) ? OPEN_ACTION : null;
+  const action = mayBeStep(message, rows) || evidence.namesUnmappedAction(message) ? OPEN_ACTION : null;
   // A value may end elsewhere for a pattern than for the tokens, and a long message is not read to its end.
   const starred = patternParts(tokens)
     .join("")

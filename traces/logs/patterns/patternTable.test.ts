@@ -140,7 +140,7 @@ test("the first row wins, and only a star matches a record without a message", (
 test.each(["", " ", "a {b", "a } b", "{a}{b}", "404", "{a=b}", "a {b=@file:c}", "a".repeat(2001)])(
   "refuses pattern %#",
   (pattern) => {
-    expect(parsePatternTable({ [pattern]: null })).toContain("is invalid");
+    expect(parsePatternTable({ [pattern]: pattern === "" ? "A" : null })).toContain("is invalid");
   },
 );
 

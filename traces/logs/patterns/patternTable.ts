@@ -2,7 +2,7 @@ import { jsonText } from "../../format/jsonValue.ts";
 import type { RecordDoubt } from "../converters/convertResult.ts";
 import { parseHeaders, splitHeader } from "./declaredHeader.ts";
 import { findPartialMatch, findSwallowedStep, unmatchedWordsProblem } from "./hiddenSteps.ts";
-import { compilePattern, compileSkipPattern, isEmptySegment, wordsOf } from "./matchPattern.ts";
+import { compilePattern, compileSkipPattern, isEmptySegment, wordsOf, type Matcher } from "./matchPattern.ts";
 import { isAsserted, parsePattern } from "./parsePattern.ts";
 import type { Header, Message, PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { LineError } from "./printedValues.ts";
@@ -68,7 +68,8 @@ const parseRow = (
   action: string | null,
   headers: readonly Header[],
 ): PatternRow | string => {
-  const parsed = parsePattern(pattern);
+  const skipsEmpty = pattern === "" && action === null;
+  const parsed = parsePattern(skipsEmpty ? "*" : pattern);
   if (typeof parsed === "string") return parsed;
   const { placeholders, segments } = parsed;
   const isChecked = action !== null || placeholders.some(({ targets }) => targets.some(isAsserted));
@@ -82,7 +83,9 @@ const parseRow = (
     placeholders,
     isChecked,
     fields,
-    ...(isChecked ? compilePattern(parsed) : { match: compileSkipPattern(parsed) }),
+    ...(isChecked
+      ? compilePattern(parsed)
+      : { match: skipsEmpty ? onlyIfEmpty(compileSkipPattern(parsed)) : compileSkipPattern(parsed) }),
     extent: createMessageExtent(
       fields,
       headers.some(({ match }) => match !== undefined),
@@ -96,6 +99,11 @@ const parseRow = (
     endsWithStar: isEmptySegment(segments.at(-1)),
   };
 };
+
+const onlyIfEmpty =
+  (match: Matcher): Matcher =>
+  (text, extent) =>
+    text.trim() === "" ? match(text, extent) : undefined;
 
 type Finder = Pick<PatternTable, "rows" | "find" | "messageOf">;
 
@@ -127,7 +135,7 @@ const createDoubtFinder = ({ rows, find }: Finder): PatternTable["findDoubts"] =
   };
 };
 
-/** Only `*` matches a record without a message. */
+/** Only `*` and the empty pattern match a record without a message. */
 const NO_TEXTS = [""];
 
 const findRow = (

@@ -61,7 +61,7 @@ export const check: CheckCommand = async (paths, options, context) => {
   const result = await checkPaths(paths, options, context);
   // A pipe cannot be read again, and the copy that `check` makes of it gets its own proposals.
   if (paths.some(isStream)) return result;
-  return withProposals(result, { paths, options, signal: context.signal });
+  return withProposals(result, { paths, options, context });
 };
 
 const checkPaths: CheckCommand = defineCommand("check", async (paths, options, context) => {

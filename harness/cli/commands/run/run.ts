@@ -37,7 +37,7 @@ interface RunOptions extends CommonOptions {
 
 /** Runs `tla-conformance run`, which performs every check that the config file declares. */
 export const run = async (options: RunOptions, context: CommandContext): ReturnType<typeof runProjects> =>
-  withProposals(await runProjects(options, context), { paths: [], options, signal: context.signal });
+  withProposals(await runProjects(options, context), { paths: [], options, context });
 
 const runProjects = defineCommand("run", async (options: RunOptions, context: CommandContext) => {
   const { all = false, mutation = true, verbose = false } = options;

@@ -298,7 +298,8 @@ const checkAction = (
       names.find((name) => !actions.has(name)) ?? names.find((name) => composed.has(name)) ?? action;
     if (actions.has(invalidName)) {
       const message = `${invalidName} is composed of several steps, so it cannot be one of several alternative actions`;
-      const repair = "Give the event its own name, and declare a composition for that name.";
+      const repair =
+        'Put the alternatives into one step of a composition, as in "Take": ["Deliver", "Read | Discard"].';
       return [{ ...location, code: "TRC040", message, repair }];
     }
     const message = `${invalidName} is not an action in the next-state relation of ${rootModule}`;

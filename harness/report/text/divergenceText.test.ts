@@ -130,7 +130,7 @@ describe("formatDivergence", () => {
     [{ rest: 0, whole: false }, ""],
     [{ rest: 1 }, " (with this correction, the last event matches)"],
     [{ rest: 1, whole: false }, " (with this correction, the next event matches)"],
-    [{ rest: 7, whole: false }, " (with this correction, the next 7 events match)"],
+    [{ rest: 7, whole: false }, " (with this correction, at least the next 7 events match)"],
   ])("prints the evidence for a possible cause: %j", (overrides, text) => {
     expect(lines({ looksLike: [likelyCause(overrides)] })[2]).toBe(
       `  possible cause: t.ndjson:4: event 3 is a duplicate of event 2${text}`,

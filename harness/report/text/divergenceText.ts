@@ -397,7 +397,7 @@ export const formatEvidence = ({ rest: matchedAfterCount, whole: reachesEnd }: L
   if (matchedAfterCount === 0) return reachesEnd ? " (no later event confirms this)" : "";
   if (matchedAfterCount === 1)
     return ` (with this correction, the ${reachesEnd ? "last" : "next"} event matches)`;
-  return ` (with this correction, ${reachesEnd ? `all ${matchedAfterCount} remaining` : `the next ${matchedAfterCount}`} events match)`;
+  return ` (with this correction, ${reachesEnd ? `all ${matchedAfterCount} remaining` : `at least the next ${matchedAfterCount}`} events match)`;
 };
 
 const formatEnabledActions = (divergence: Divergence): readonly string[] => {

@@ -28,7 +28,7 @@ import { KnownTexts } from "./knownTexts.ts";
 import { createNoneWatch, type SpecWithNones } from "./printedNones.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
-import { resolveRow, resolveTime, type ResolvedRow, type Section } from "./resolveTargets.ts";
+import { EVENT_TARGETS, resolveRow, resolveTime, type ResolvedRow, type Section } from "./resolveTargets.ts";
 import { joinNames, pluralize } from "../../../common/text.ts";
 import { quoteSource } from "../../../../traces/format/sourceLine.ts";
 import { withHeader, withHeaderMatch } from "./withHeader.ts";
@@ -97,7 +97,11 @@ const findUnusedNames = (
   headers: readonly Header[],
   rows: readonly (ResolvedRow | undefined)[],
 ): readonly Problem[] => {
-  const used = new Set(["_", ...rows.flatMap((row) => row?.targets.map(({ text }) => text) ?? [])]);
+  const used = new Set([
+    "_",
+    ...EVENT_TARGETS,
+    ...rows.flatMap((row) => row?.targets.map(({ text }) => text) ?? []),
+  ]);
   return headers.flatMap(({ pattern, placeholders }) =>
     placeholders
       .flatMap(({ targets }) => targets.filter((target) => !used.has(target)))

@@ -73,7 +73,7 @@ export const propose = async (
   ]);
   const report = toReport(log, draft, config);
   const checkStep = `  ${quoteCommand(["npx", "tla-conformance", "check", log]).padEnd(40)} validates the log`;
-  const openStep = `  Replace each "?" in the config file, and name the values to check (docs/existing-logs.md).`;
+  const openStep = `  Replace each "?" in the config file, and name the values to check (docs/${files.length > 1 ? "cluster" : "existing"}-logs.md).`;
   const needsAnswers =
     report.open.length > 0 && (converter === undefined || converter.patterns !== undefined);
   return {

@@ -1,20 +1,17 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { LongestFirst } from "./scripts/testSetup/longestFirst.ts";
-import { findNightlyFiles } from "./scripts/testSetup/nightlyFiles.ts";
 import { PROCESS_TESTS } from "./scripts/testSetup/processTests.ts";
-import { isNightly } from "./traces/fixtures/nightly.ts";
+import { findTaggedFiles } from "./scripts/testSetup/taggedFiles.ts";
+import { isNightly, runsSlowTests } from "./traces/fixtures/nightly.ts";
 
-/**
- * Tests marked with `// @module-tag nightly` at the top of a file, or with `{ tags: "nightly" }` on a test or
- * group, run only with CONFORMANCE_FULL=1: every night and before a release.
- */
+/** A file gets a tag from `// @module-tag NAME` at its top, and a test or group from `{ tags: "NAME" }`. */
 const tags = [
-  {
-    name: "nightly",
-    description: "Slow tests that extend the coverage of the quick tests.",
-  },
+  { name: "slow", description: "Runs with CONFORMANCE_SLOW=1, as in .ci/run, and with the nightly tests." },
+  { name: "nightly", description: "Runs with CONFORMANCE_FULL=1: every night and before a release." },
 ];
+
+const skippedTags = [...(runsSlowTests ? [] : ["slow"]), ...(isNightly ? [] : ["nightly"])];
 
 /**
  * These files are generated, so they cannot carry a tag. `npm run conformance` tests the same state graph.
@@ -26,7 +23,7 @@ const JAVA_TESTS = "{impl,traces,harness,scripts}/**/*.java.test.ts";
 
 const exclude = [
   "**/node_modules/**",
-  ...(isNightly ? [] : [...SLOW_SUITES, ...findNightlyFiles(ALL_TESTS)]),
+  ...(isNightly ? [] : [...SLOW_SUITES, ...findTaggedFiles(ALL_TESTS, skippedTags)]),
 ];
 
 /**
@@ -39,7 +36,7 @@ const V8_OPTIONS = ["--min-semi-space-size=64", "--max-semi-space-size=64", "--s
 const common = {
   tags,
   // The option `skip` of a tag would be overridden by `skipIf(false)`.
-  ...(!isNightly && { tagsFilter: ["!nightly"] }),
+  ...(!isNightly && { tagsFilter: skippedTags.map((tag) => `!${tag}`) }),
   exclude,
   // The timeouts are meant to catch hangs, not slow tests, because another job may be using the machine.
   testTimeout: 120_000,

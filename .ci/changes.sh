@@ -26,9 +26,9 @@ format() {
   fi
 }
 
-# `lint_client SCRIPT PATH...` runs the script if it, or a file among the paths, has changed.
+# `lint_client SCRIPT PATH...` runs the script if it has changed, or a file among the paths that a linter may read.
 lint_client() {
-  if has_changed "$@" ':!*.md'; then "$1"; else echo "$1: no changes since ${checked:0:8}"; fi
+  if has_changed "$@" ':!*.md' ':!*.ts'; then "$1"; else echo "$1: no changes since ${checked:0:8}"; fi
 }
 
 # Like their tests, the linters of Go and Rust run only where the compiler is installed.

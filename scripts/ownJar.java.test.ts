@@ -11,7 +11,7 @@ import { compileOwnClasses, findCompileTarget, OWN_JAR } from "./ownJar.ts";
 
 const classes = await readZip(OWN_JAR, { filter: () => true, maxBytes: Infinity });
 
-test("own.jar matches the Java sources; `npm run jar` rebuilds it", async ({ skip }) => {
+test("own.jar matches the Java sources; `npm run jar` rebuilds it", { tags: "slow" }, async ({ skip }) => {
   const tlcJar = await findCompileTarget(
     installedToolchain.ok ? installedToolchain.value.jar : undefined,
   ).catch((error: unknown) => {

@@ -107,23 +107,27 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("the runs of a cluster", { timeout
     );
   });
 
-  test("if no fault had an effect, each system that shares the runs is inconclusive", async () => {
-    const recordings = withLoneNode({ schedules: { idle: `isolate c; ${WRITES}` } });
-    const logs = await recordings.record(request("logs"), "logs");
-    const first = await recordings.record(request("first", "One"), "history");
-    const second = await recordings.record(request("second", "Two"), "history");
-    const [reason] = logs.inconclusive;
-    expect(reason).toContain("no fault of any run had an effect");
-    for (const { clusterRuns, inconclusive } of [first, second])
-      expect({ clusterRuns, inconclusive }).toEqual({
-        clusterRuns: logs.clusterRuns,
-        inconclusive: [reason],
-      });
-    expect(await gapOf(first.tracePaths[0])).toEqual(["One", reason]);
-    expect(await gapOf(second.tracePaths[0])).toEqual(["Two", reason]);
-    const again = await recordings.record(request("logs"), "logs");
-    expect(again.tracePaths).not.toEqual(logs.tracePaths);
-  });
+  test(
+    "if no fault had an effect, each system that shares the runs is inconclusive",
+    { tags: "slow" },
+    async () => {
+      const recordings = withLoneNode({ schedules: { idle: `isolate c; ${WRITES}` } });
+      const logs = await recordings.record(request("logs"), "logs");
+      const first = await recordings.record(request("first", "One"), "history");
+      const second = await recordings.record(request("second", "Two"), "history");
+      const [reason] = logs.inconclusive;
+      expect(reason).toContain("no fault of any run had an effect");
+      for (const { clusterRuns, inconclusive } of [first, second])
+        expect({ clusterRuns, inconclusive }).toEqual({
+          clusterRuns: logs.clusterRuns,
+          inconclusive: [reason],
+        });
+      expect(await gapOf(first.tracePaths[0])).toEqual(["One", reason]);
+      expect(await gapOf(second.tracePaths[0])).toEqual(["Two", reason]);
+      const again = await recordings.record(request("logs"), "logs");
+      expect(again.tracePaths).not.toEqual(logs.tracePaths);
+    },
+  );
 
   test.for([
     ["another run has an effect", { idle: `isolate c; ${WRITES}`, crash: `crash c; ${WRITES}` }],

@@ -120,58 +120,67 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
     );
   });
 
-  test("a cut drops datagrams and a delay only postpones them, and the counts say so", async () => {
-    const program = `
+  test(
+    "a cut drops datagrams and a delay only postpones them, and the counts say so",
+    { tags: "slow" },
+    async () => {
+      const program = `
       const socket = dgram.createSocket("udp4").bind(Number(process.argv[1]), "127.0.0.1");
       socket.on("message", (bytes, { port, address }) => {
         const [command, text] = String(bytes).split(" ");
         if (command === "send") socket.send("peer " + text, Number(process.argv[2]), () => socket.send("sent", port, address));
         else console.log("got " + text);
       });`;
-    const client = createSocket("udp4");
-    onTestFinished(() => void client.close());
-    const { doubts, faults, links, log } = await run(
-      async ({ step, nodes: [a], log: logOf }) => {
-        const send = async (text: string): Promise<void> => {
-          client.send(`send ${text}`, a?.listen["main"], "127.0.0.1");
-          await once(client, "message");
-          // The reply to the client and the datagram for the peer take different sockets.
-          await sleep(50);
-        };
-        await send("healthy");
-        await expect.poll(() => logOf("b"), PATIENCE).toContain("healthy");
-        await step("cut a>b");
-        await send("dropped");
-        await step("heal; cut b>a; delay a>b 3600000");
-        await send("overtaken");
-        await step("cut a b; heal a b");
-        await send("released");
-        expect(logOf("b")).toBe("got healthy\n");
-        await step("heal; delay 300");
-        await send("late");
-        await expect.poll(() => logOf("b"), PATIENCE).toContain("late");
-        await step("heal; crash b");
-        await send("lost");
-      },
-      {
-        nodes: ["a", "b"],
-        command: (node, [, b]) => [
-          process.execPath,
-          "--eval",
-          program,
-          node.listen["main"] ?? 0,
-          b?.listen["main"] ?? 0,
-        ],
-      },
-    );
-    expect({ doubts, log: log("b") }).toEqual({ doubts: [], log: "got healthy\ngot released\ngot late\n" });
-    expect(faults.map(({ datagrams }) => datagrams)).toEqual([1, 0, 2, 1, 1, 0]);
-    expect(links).toEqual([{ from: "a", to: "b", connections: 0, bytes: 0, datagrams: 3, lostDatagrams: 1 }]);
-  });
+      const client = createSocket("udp4");
+      onTestFinished(() => void client.close());
+      const { doubts, faults, links, log } = await run(
+        async ({ step, nodes: [a], log: logOf }) => {
+          const send = async (text: string): Promise<void> => {
+            client.send(`send ${text}`, a?.listen["main"], "127.0.0.1");
+            await once(client, "message");
+            // The reply to the client and the datagram for the peer take different sockets.
+            await sleep(50);
+          };
+          await send("healthy");
+          await expect.poll(() => logOf("b"), PATIENCE).toContain("healthy");
+          await step("cut a>b");
+          await send("dropped");
+          await step("heal; cut b>a; delay a>b 3600000");
+          await send("overtaken");
+          await step("cut a b; heal a b");
+          await send("released");
+          expect(logOf("b")).toBe("got healthy\n");
+          await step("heal; delay 300");
+          await send("late");
+          await expect.poll(() => logOf("b"), PATIENCE).toContain("late");
+          await step("heal; crash b");
+          await send("lost");
+        },
+        {
+          nodes: ["a", "b"],
+          command: (node, [, b]) => [
+            process.execPath,
+            "--eval",
+            program,
+            node.listen["main"] ?? 0,
+            b?.listen["main"] ?? 0,
+          ],
+        },
+      );
+      expect({ doubts, log: log("b") }).toEqual({ doubts: [], log: "got healthy\ngot released\ngot late\n" });
+      expect(faults.map(({ datagrams }) => datagrams)).toEqual([1, 0, 2, 1, 1, 0]);
+      expect(links).toEqual([
+        { from: "a", to: "b", connections: 0, bytes: 0, datagrams: 3, lostDatagrams: 1 },
+      ]);
+    },
+  );
 
-  test("a port refuses peers and clients while it is closed, and is open as soon as its node says so", async () => {
-    // Node a opens its second port for a moment whenever b asks, and b dials it before and after the answer.
-    const program = `
+  test(
+    "a port refuses peers and clients while it is closed, and is open as soon as its node says so",
+    { tags: "slow" },
+    async () => {
+      // Node a opens its second port for a moment whenever b asks, and b dials it before and after the answer.
+      const program = `
       const [name, main, late] = process.argv.slice(1).map((word) => Number(word) || word);
       const dial = () => new Promise((resolve) => {
         // A port that is just closing may accept a connection, and never answer it.
@@ -193,28 +202,29 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
         console.log("done");
         setInterval(() => {}, 1000);
       })();`;
-    const { log } = await run(
-      async ({ step, nodes: [a] }) => {
-        await step("await done");
-        const dialLate = () => once(connect(a?.listen["late"] ?? 0, "127.0.0.1"), "connect");
-        await expect(dialLate()).rejects.toThrow("ECONNREFUSED");
-      },
-      {
-        nodes: ["a", "b"],
-        ports: ["main", "late"],
-        ready: /up/u,
-        events: { done: /done/u },
-        command: ({ name }, [a]) => [
-          process.execPath,
-          "--eval",
-          program,
-          name,
-          ...Object.values(a?.listen ?? {}),
-        ],
-      },
-    );
-    if (hasOwnSocketTables) expect(log("b")).toBe(`up\n${"served\n".repeat(10)}done\n`);
-  });
+      const { log } = await run(
+        async ({ step, nodes: [a] }) => {
+          await step("await done");
+          const dialLate = () => once(connect(a?.listen["late"] ?? 0, "127.0.0.1"), "connect");
+          await expect(dialLate()).rejects.toThrow("ECONNREFUSED");
+        },
+        {
+          nodes: ["a", "b"],
+          ports: ["main", "late"],
+          ready: /up/u,
+          events: { done: /done/u },
+          command: ({ name }, [a]) => [
+            process.execPath,
+            "--eval",
+            program,
+            name,
+            ...Object.values(a?.listen ?? {}),
+          ],
+        },
+      );
+      if (hasOwnSocketTables) expect(log("b")).toBe(`up\n${"served\n".repeat(10)}done\n`);
+    },
+  );
 
   test("a missing program is reported", async () => {
     await expect(
@@ -222,7 +232,7 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
     ).rejects.toThrow("node a cannot start no-such-server: there is no such program");
   });
 
-  test("a node that is down refuses peers and clients, until it is restarted", async () => {
+  test("a node that is down refuses peers and clients, until it is restarted", { tags: "slow" }, async () => {
     const { doubts } = await run(async ({ step, nodes: [a], log, expectCut }) => {
       for (const fault of ["crash a", "stop a"]) {
         await step(fault);
@@ -236,20 +246,24 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
     expect(doubts).toEqual([]);
   });
 
-  test("a paused node blocks a sender, which then receives every byte after closing its own side", async () => {
-    await run(
-      async ({ step, nodes: [a] }) => {
-        const bytes = Buffer.alloc(64 * 1024 * 1024, "echo 1234567");
-        await step("pause a");
-        const socket = dial(a).end(bytes);
-        await sleep(300);
-        expect(socket.writableFinished).toBe(false);
-        await step("resume a");
-        expect(Buffer.concat((await socket.toArray()) as Buffer[]).equals(bytes)).toBe(true);
-      },
-      { nodes: ["a"] },
-    );
-  });
+  test(
+    "a paused node blocks a sender, which then receives every byte after closing its own side",
+    { tags: "slow" },
+    async () => {
+      await run(
+        async ({ step, nodes: [a] }) => {
+          const bytes = Buffer.alloc(64 * 1024 * 1024, "echo 1234567");
+          await step("pause a");
+          const socket = dial(a).end(bytes);
+          await sleep(300);
+          expect(socket.writableFinished).toBe(false);
+          await step("resume a");
+          expect(Buffer.concat((await socket.toArray()) as Buffer[]).equals(bytes)).toBe(true);
+        },
+        { nodes: ["a"] },
+      );
+    },
+  );
 
   test("setup and the server run in the node's network as its user, and a crash ends a daemon", async () => {
     const identify = 'echo "$(id -u) $(readlink /proc/self/ns/net)"';

@@ -133,7 +133,7 @@ describe("the main module and the invariants", { timeout: 120_000 }, () => {
   }`;
   const instance = (name: string): string => `module ${name} { import lock(N = 2).* }`;
 
-  it("names the modules that set the constants", async () => {
+  it("names the modules that set the constants", { tags: "slow" }, async () => {
     const spec = write(
       "two/lock.qnt",
       [LOCK, instance("small"), instance("large"), "module other {}"].join("\n"),
@@ -155,12 +155,16 @@ describe("the main module and the invariants", { timeout: 120_000 }, () => {
     });
   });
 
-  it("lists the Boolean vals of the state that are neither guards nor invariants", async () => {
-    const spec = write("one/lock.qnt", LOCK + instance("small"));
-    expect(await compileQuint(spec, { main: "small", invariants: ["isPositive"] })).toMatchObject({
-      value: { uncheckedVals: ["isBounded"] },
-    });
-  });
+  it(
+    "lists the Boolean vals of the state that are neither guards nor invariants",
+    { tags: "slow" },
+    async () => {
+      const spec = write("one/lock.qnt", LOCK + instance("small"));
+      expect(await compileQuint(spec, { main: "small", invariants: ["isPositive"] })).toMatchObject({
+        value: { uncheckedVals: ["isBounded"] },
+      });
+    },
+  );
 });
 
 describe("quintHost", () => {

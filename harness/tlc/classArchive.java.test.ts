@@ -44,13 +44,17 @@ const runSany = async ({ file, options = ["-XX:+UseParallelGC"], classPath = [] 
 };
 
 describe.skipIf(!canArchive)("a JVM with an archive of TLC's classes", () => {
-  it("loads classes from the archive, and produces the same output as without it", async () => {
-    const file = await archive?.ensureBuilt();
-    const [withoutArchive, withArchive] = [await runSany({}), await runSany({ file })];
-    expect(withArchive.output).toEqual(withoutArchive.output);
-    expect(withoutArchive.shared).toBe(0);
-    expect(withArchive.shared).toBeGreaterThan(100);
-  });
+  it(
+    "loads classes from the archive, and produces the same output as without it",
+    { tags: "slow" },
+    async () => {
+      const file = await archive?.ensureBuilt();
+      const [withoutArchive, withArchive] = [await runSany({}), await runSany({ file })];
+      expect(withArchive.output).toEqual(withoutArchive.output);
+      expect(withoutArchive.shared).toBe(0);
+      expect(withArchive.shared).toBeGreaterThan(100);
+    },
+  );
 
   it(
     "uses the archive with user classes on the class path, and with a different garbage collector",

@@ -1,6 +1,7 @@
 import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeEach, describe, expect, it, vi } from "vitest";
+import { quickSample } from "../../traces/fixtures/nightly.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { openOutputCache } from "./outputCache.ts";
 import { startChild } from "./childProcess.ts";
@@ -53,7 +54,7 @@ const run = async (config = "Counter.ok", overrides: Partial<TlcJob> = {}) => {
 };
 
 describe("a repeated TLC run", () => {
-  it.each(["Counter.ok", "Counter.invariant"])(
+  it.each(quickSample(["Counter.ok", "Counter.invariant"]))(
     "returns the same result without starting a JVM: %s",
     async (config) => {
       const first = await run(config);
@@ -73,11 +74,15 @@ describe("a repeated TLC run", () => {
     expect((await run("Counter.ok", { checkDeadlock: true })).starts).toBe(1);
   });
 
-  it("is executed again if the first run failed, or if the spec may be nondeterministic", async () => {
-    await run("Counter.syntax");
-    expect((await run("Counter.syntax")).starts).toBe(1);
-    appendFileSync(tempPath("spec", "Counter.tla"), "\n\\* JavaTime may be used here.\n");
-    await run();
-    expect((await run()).starts).toBe(1);
-  });
+  it(
+    "is executed again if the first run failed, or if the spec may be nondeterministic",
+    { tags: "slow" },
+    async () => {
+      await run("Counter.syntax");
+      expect((await run("Counter.syntax")).starts).toBe(1);
+      appendFileSync(tempPath("spec", "Counter.tla"), "\n\\* JavaTime may be used here.\n");
+      await run();
+      expect((await run()).starts).toBe(1);
+    },
+  );
 });

@@ -71,23 +71,27 @@ describe("runTlc", () => {
     expect(await readFile(run.outFile, "utf8")).toContain("Model checking completed");
   });
 
-  it("reports an invariant violation and a deadlock with their counterexamples", async () => {
-    const invariant = await runTlc(job("Counter", "Counter.invariant"));
-    expect(invariant.status).toBe(12);
-    expect(classifyRun(invariant)).toMatchObject({
-      kind: "violated",
-      violationKind: "invariant",
-      name: "Small",
-      states: { length: 3 },
-    });
-    const deadlock = await runTlc(job("Counter", "Counter.deadlock", { checkDeadlock: true }));
-    expect(classifyRun(deadlock)).toMatchObject({
-      kind: "violated",
-      violationKind: "deadlock",
-      states: { length: 4 },
-    });
-    expect(classifyRun(await runTlc(job("Counter", "Counter.deadlock")))).toEqual({ kind: "finished" });
-  });
+  it(
+    "reports an invariant violation and a deadlock with their counterexamples",
+    { tags: "slow" },
+    async () => {
+      const invariant = await runTlc(job("Counter", "Counter.invariant"));
+      expect(invariant.status).toBe(12);
+      expect(classifyRun(invariant)).toMatchObject({
+        kind: "violated",
+        violationKind: "invariant",
+        name: "Small",
+        states: { length: 3 },
+      });
+      const deadlock = await runTlc(job("Counter", "Counter.deadlock", { checkDeadlock: true }));
+      expect(classifyRun(deadlock)).toMatchObject({
+        kind: "violated",
+        violationKind: "deadlock",
+        states: { length: 4 },
+      });
+      expect(classifyRun(await runTlc(job("Counter", "Counter.deadlock")))).toEqual({ kind: "finished" });
+    },
+  );
 
   it("reports a parse error with its location, and missing files without starting Java", async () => {
     expect(classifyRun(await runTlc(job("BadMeaning", "Plain")))).toMatchObject({
@@ -137,7 +141,7 @@ describe("runTlc", () => {
     expect(execFileSync("ps", ["-eo", "args"], { encoding: "utf8" })).not.toContain(root);
   });
 
-  it("stops on abort", async () => {
+  it("stops on abort", { tags: "slow" }, async () => {
     const controller = new AbortController();
     const run = await runTlc(
       job("Endless", "Endless.step", { signal: controller.signal, onUserLine: () => controller.abort() }),
@@ -146,7 +150,7 @@ describe("runTlc", () => {
     await waitForExit(await readFile(run.outFile, "utf8"));
   });
 
-  it("does not treat an external kill as a verdict", async () => {
+  it("does not treat an external kill as a verdict", { tags: "slow" }, async () => {
     const lines: string[] = [];
     let pid = 0;
     const run = await runTlc(
@@ -188,7 +192,7 @@ describe("runTlc", () => {
     await waitForExit(text);
   });
 
-  it("accepts paths with spaces, quotes and leading dashes", async () => {
+  it("accepts paths with spaces, quotes and leading dashes", { tags: "slow" }, async () => {
     const directory = path.join(root, `it's a "dir" -x`, "-y $(touch x) ;#");
     await mkdir(path.join(directory, "lib"), { recursive: true });
     await writeFile(
@@ -233,7 +237,7 @@ describe("runTlc", () => {
     expect(readdirSync(path.join(root, "specs"))).toEqual(before);
   });
 
-  it("reads the output of several workers one value at a time", async () => {
+  it("reads the output of several workers one value at a time", { tags: "slow" }, async () => {
     const lines: string[] = [];
     const run = await runTlc(job("Prints", "Plain", { workers: 2, onUserLine: (line) => lines.push(line) }));
     expect(classifyRun(run)).toEqual({ kind: "finished" });

@@ -2,6 +2,7 @@ import { readdirSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
+import { quickSample } from "../../traces/fixtures/nightly.ts";
 import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { EXIT_CODES, exitCode } from "../common/verdict.ts";
@@ -72,16 +73,21 @@ describe("exportXml", () => {
     expect(await exportXml(request(main))).toMatchObject({ ok: true });
   });
 
-  it.each([
-    ["BadSyntax", "SPC032", 6, 1],
-    ["BadPrecedence", "SPC032", 5, 16],
-    ["BadString", "SPC033", 4, 17],
-    ["BadMeaning", "SPC034", 5, 13],
-    ["BadLevel", "SPC034", 5, 9],
-    ["BadName", "SPC036", undefined, undefined],
-    // TLC 1.8 reports a file without a module as a syntax error.
-    ["BadText", expect.stringMatching(/^SPC03[27]$/) as string, undefined, undefined],
-  ] as const)("rejects %s and reports the location", async (...[module, code, line, column]) => {
+  it.each(
+    quickSample(
+      [
+        ["BadSyntax", "SPC032", 6, 1],
+        ["BadPrecedence", "SPC032", 5, 16],
+        ["BadString", "SPC033", 4, 17],
+        ["BadMeaning", "SPC034", 5, 13],
+        ["BadLevel", "SPC034", 5, 9],
+        ["BadName", "SPC036", undefined, undefined],
+        // TLC 1.8 reports a file without a module as a syntax error.
+        ["BadText", expect.stringMatching(/^SPC03[27]$/) as string, undefined, undefined],
+      ] as const,
+      3,
+    ),
+  )("rejects %s and reports the location", async (...[module, code, line, column]) => {
     const file = path.join(SPECS, `${module}.tla`);
     const result = await exportXml(request(file));
     const problems = result.ok ? [] : result.problems;

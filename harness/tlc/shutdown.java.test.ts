@@ -4,6 +4,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { quickSample } from "../../traces/fixtures/nightly.ts";
 import { isRunning } from "./fixtures/fakes.ts";
 
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
@@ -62,11 +63,16 @@ const leftoverDirectories = (): readonly string[] =>
   readdirSync(path.join(root, "tmp")).filter((name) => name.startsWith("tla-conformance"));
 
 describe("when the Node process exits", () => {
-  it.each([
-    ["SIGTERM", 128],
-    ["SIGINT", 512],
-    ["SIGHUP", 128],
-  ] as const)("no JVM or scratch directory outlives %s, with %d MiB", async (signal, memoryMiB) => {
+  it.each(
+    quickSample(
+      [
+        ["SIGTERM", 128],
+        ["SIGINT", 512],
+        ["SIGHUP", 128],
+      ] as const,
+      2,
+    ),
+  )("no JVM or scratch directory outlives %s, with %d MiB", async (signal, memoryMiB) => {
     const { node, end: exited, java: pid } = await start("", memoryMiB);
     expect(isRunning(pid)).toBe(true);
     node.kill(signal);

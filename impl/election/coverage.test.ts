@@ -162,7 +162,7 @@ describe("overall coverage", () => {
     expect(rowNames.filter((row) => !covered.has(row)).length).toBeLessThan(10);
   });
 
-  test("the scenarios and random fault schedules cover every row but one", () => {
+  test("the scenarios and random fault schedules cover every row but one", { tags: "slow" }, () => {
     const reached = new Set<RowName>(covered);
     for (const count of [3, 5])
       for (let seed = 1; seed <= 100; seed += 1)

@@ -91,7 +91,7 @@ describe("under arbitrary faults, the elector", () => {
     TIMEOUT_MS,
   );
 
-  test("takes the same steps for the same schedule", async () => {
+  test("takes the same steps for the same schedule", { tags: "slow" }, async () => {
     await fc.assert(
       fc.property(schedules({ memory: "ledger", allowOperatorCommands: true }), (schedule) => {
         expect(transitionsOf(schedule)).toEqual(transitionsOf(schedule));

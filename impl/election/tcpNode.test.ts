@@ -263,16 +263,20 @@ describe("a single node", () => {
     expect([transitions, node.rejections()]).toEqual([[], {}]);
   });
 
-  test("closes connections that send no hello in time, and limits their number", async () => {
-    const { node, port } = await start("S3");
-    node.begin({});
-    const silent = Array.from({ length: 64 }, () => openConnection(port));
-    await vi.waitFor(() => expect(silent.every(({ socket }) => !socket.connecting)).toBe(true));
-    await openConnection(port).closed;
-    await vi.waitFor(() => expect(node.rejections()).toEqual({ tooManyPendingHandshakes: 1 }));
-    await Promise.all(silent.map(({ closed }) => closed));
-    expect(node.rejections()).toEqual({ tooManyPendingHandshakes: 1, helloTimeout: 64 });
-  });
+  test(
+    "closes connections that send no hello in time, and limits their number",
+    { tags: "slow" },
+    async () => {
+      const { node, port } = await start("S3");
+      node.begin({});
+      const silent = Array.from({ length: 64 }, () => openConnection(port));
+      await vi.waitFor(() => expect(silent.every(({ socket }) => !socket.connecting)).toBe(true));
+      await openConnection(port).closed;
+      await vi.waitFor(() => expect(node.rejections()).toEqual({ tooManyPendingHandshakes: 1 }));
+      await Promise.all(silent.map(({ closed }) => closed));
+      expect(node.rejections()).toEqual({ tooManyPendingHandshakes: 1, helloTimeout: 64 });
+    },
+  );
 
   test("sends nothing for a step that could not be recorded", async () => {
     const { node, port } = await start("S3");

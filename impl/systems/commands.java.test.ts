@@ -21,7 +21,7 @@ test("an unknown project or mutant is a usage error that lists the valid names",
 });
 
 describe("the election project", () => {
-  test("records a trace that conforms, and reports which actions matched", () => {
+  test("records a trace that conforms, and reports which actions matched", { tags: "nightly" }, () => {
     const file = path.join(directory, "recorded.ndjson");
     const record = ["record", "--random", "--nodes", "3", "--seed", "4", "--out", file];
     expect(run(...record).code).toBe(0);
@@ -38,7 +38,7 @@ describe("the election project", () => {
     expect(readFileSync(file, "utf8")).toBe(before);
   });
 
-  test("reproduces the exact state counts of the published spec", () => {
+  test("reproduces the exact state counts of the published spec", { tags: "nightly" }, () => {
     // Use one worker. With several, TLC may find a longer path first on a busy machine, and report its length
     // as the depth.
     const options = ["--project", "published", "--cfg", "two-servers", "--jobs", "1", "--json"];

@@ -88,7 +88,7 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
     return newPage;
   };
 
-  test("steps through the events, and keeps the expression", async () => {
+  test("steps through the events, and keeps the expression", { tags: "slow" }, async () => {
     await page.goto(`${server.url}#/run/0/4`);
     await page.getByLabel("TLA+ expression").fill("Len(waiting)");
     await page.getByRole("button", { name: "Previous" }).click();
@@ -101,12 +101,16 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
     await page.getByText("No state of the spec matches the events before this one.").waitFor();
   });
 
-  test.each(SIZES)("shows its controls without scrolling at $width by $height", async (size) => {
-    await page.goto(`${server.url}#/run/0/4`);
-    await page.setViewportSize(size);
-    await page.getByRole("region", { name: "Spec state" }).getByText("<<c3, c2>>").waitFor();
-    expect(await findHiddenParts(page)).toEqual([]);
-  });
+  test.each(SIZES)(
+    "shows its controls without scrolling at $width by $height",
+    { tags: "slow" },
+    async (size) => {
+      await page.goto(`${server.url}#/run/0/4`);
+      await page.setViewportSize(size);
+      await page.getByRole("region", { name: "Spec state" }).getByText("<<c3, c2>>").waitFor();
+      expect(await findHiddenParts(page)).toEqual([]);
+    },
+  );
 
   test("skips the states of events that the user has already left", { tags: "nightly" }, async () => {
     const slowPage = await openPage(`${server.url}#/run/0`);

@@ -111,27 +111,31 @@ describe.skipIf(browserFile === undefined)("editing a trace in the browser", () 
       .join(" ");
   };
 
-  test("keeps a validated edit after a visit to the spec, after a reload and in a new tab", async () => {
-    await typeEdit(READ_1);
-    await button("Validate the edited trace").click();
-    await waitForEdit("conforms");
-    for (const goBack of [
-      () => page.goBack(),
-      () => page.getByRole("link", { name: "Trace", exact: true }).click(),
-    ]) {
-      await page.getByRole("link", { name: "Tank", exact: true }).click();
-      await shownTrace().waitFor({ state: "detached" });
-      await goBack();
+  test(
+    "keeps a validated edit after a visit to the spec, after a reload and in a new tab",
+    { tags: "slow" },
+    async () => {
+      await typeEdit(READ_1);
+      await button("Validate the edited trace").click();
       await waitForEdit("conforms");
-    }
-    await page.reload();
-    expect(await save()).toBe("Fill Read1 Close");
-    await page.evaluate("sessionStorage.clear()");
-    await page.goto(server.url);
-    await waitForEdit("conforms");
-  });
+      for (const goBack of [
+        () => page.goBack(),
+        () => page.getByRole("link", { name: "Trace", exact: true }).click(),
+      ]) {
+        await page.getByRole("link", { name: "Tank", exact: true }).click();
+        await shownTrace().waitFor({ state: "detached" });
+        await goBack();
+        await waitForEdit("conforms");
+      }
+      await page.reload();
+      expect(await save()).toBe("Fill Read1 Close");
+      await page.evaluate("sessionStorage.clear()");
+      await page.goto(server.url);
+      await waitForEdit("conforms");
+    },
+  );
 
-  test("keeps steps and typed text at several events, and saves them all", async () => {
+  test("keeps steps and typed text at several events, and saves them all", { tags: "nightly" }, async () => {
     await typeEdit(READ_1);
     await moveTo("Next", "event 3 of 3");
     expect(await editor().inputValue()).toContain("Close");
@@ -167,22 +171,26 @@ describe.skipIf(browserFile === undefined)("editing a trace in the browser", () 
     },
   );
 
-  test("keeps the later events after a step, and shows the final state, in which no step is enabled", async () => {
-    await takeStep("Fill");
-    await button("Create a trace from these steps").click();
-    await waitForEdit("conforms");
-    await moveTo("Next", "event 3 of 4");
-    await moveTo("Next", "event 4 of 4");
-    await moveTo("Next", "end, after 4 events");
-    expect(await button("Next").isDisabled()).toBe(true);
-    await page.getByLabel("TLA+ expression").fill("<<level, isOpen>>");
-    await button("Evaluate").click();
-    await page.getByText("<<level, isOpen>> = <<2, FALSE>>").waitFor();
-    await button("Show enabled steps").click();
-    await page.getByText("No step is enabled in this state.").waitFor();
-  });
+  test(
+    "keeps the later events after a step, and shows the final state, in which no step is enabled",
+    { tags: "slow" },
+    async () => {
+      await takeStep("Fill");
+      await button("Create a trace from these steps").click();
+      await waitForEdit("conforms");
+      await moveTo("Next", "event 3 of 4");
+      await moveTo("Next", "event 4 of 4");
+      await moveTo("Next", "end, after 4 events");
+      expect(await button("Next").isDisabled()).toBe(true);
+      await page.getByLabel("TLA+ expression").fill("<<level, isOpen>>");
+      await button("Evaluate").click();
+      await page.getByText("<<level, isOpen>> = <<2, FALSE>>").waitFor();
+      await button("Show enabled steps").click();
+      await page.getByText("No step is enabled in this state.").waitFor();
+    },
+  );
 
-  test("inserts and skips events, and discards a change", async () => {
+  test("inserts and skips events, and discards a change", { tags: "nightly" }, async () => {
     await page.getByText("Insert or skip an event").click();
     await page.getByLabel("Event to insert").fill(READ_1);
     await page.getByLabel("Skip this event").check();
@@ -193,23 +201,27 @@ describe.skipIf(browserFile === undefined)("editing a trace in the browser", () 
     expect(await save()).toBe("Fill Read1 Close");
   });
 
-  test("ignores the second click of a double click, however fast the first one is answered", async () => {
-    const clickAgain = async (name: string): Promise<void> => {
-      await button(name).hover();
-      await page.mouse.down({ clickCount: 2 });
-      await page.mouse.up({ clickCount: 2 });
-    };
-    let requests = 0;
-    page.on("request", (request) => (requests += Number(request.postData()?.includes('"save"') === true)));
-    await typeFileName();
-    await button("Save").dblclick();
-    await page.getByText("Wrote").waitFor();
-    await clickAgain("Save");
-    await takeStep("Fill");
-    await clickAgain("Back");
-    expect([requests, await page.getByRole("alert").count()]).toEqual([1, 0]);
-    expect(await page.locator(".way").count()).toBe(1);
-  });
+  test(
+    "ignores the second click of a double click, however fast the first one is answered",
+    { tags: "nightly" },
+    async () => {
+      const clickAgain = async (name: string): Promise<void> => {
+        await button(name).hover();
+        await page.mouse.down({ clickCount: 2 });
+        await page.mouse.up({ clickCount: 2 });
+      };
+      let requests = 0;
+      page.on("request", (request) => (requests += Number(request.postData()?.includes('"save"') === true)));
+      await typeFileName();
+      await button("Save").dblclick();
+      await page.getByText("Wrote").waitFor();
+      await clickAgain("Save");
+      await takeStep("Fill");
+      await clickAgain("Back");
+      expect([requests, await page.getByRole("alert").count()]).toEqual([1, 0]);
+      expect(await page.locator(".way").count()).toBe(1);
+    },
+  );
 
   test("shows the state and an open editor in a narrow window", { tags: "nightly" }, async () => {
     await page.setViewportSize({ width: 400, height: 800 });
@@ -233,7 +245,7 @@ describe.skipIf(browserFile === undefined)("editing a trace in the browser", () 
     expect(existsSync("~")).toBe(false);
   });
 
-  test("validates events with large integers and times, touched or not", async () => {
+  test("validates events with large integers and times, touched or not", { tags: "nightly" }, async () => {
     const example = (name: string): string => packageFile("docs", "example", "ids", name);
     const ids = await startDebugger(example("stale.jsonl"), {
       config: example("conformance.config.mjs"),

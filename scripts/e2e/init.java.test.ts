@@ -162,18 +162,22 @@ const callSuccessfully = async (command: string, directory: string): Promise<str
   return text;
 };
 
-test("init writes the workflow at the repository root, with the project as its working directory", async () => {
-  const directory = createProject("repository/services/door", { ...SPEC, "requirements.txt": "" });
-  mkdirSync(path.join(root, "repository", ".git"));
-  const file = "../../.github/workflows/conformance-services-door.yml";
-  const output = await callSuccessfully("init", directory);
-  expect(output).toContain(`wrote  ${file}\n`);
-  expect(output).toContain("in this directory or a parent in the same git repository");
-  const text = readFileSync(path.join(directory, file), "utf8");
-  expect(text).toContain('    defaults:\n      run: { working-directory: "services/door" }\n    steps:');
-  expect(text).toContain('path: "services/door/runs/*/report.html"');
-  expect(existsSync(path.join(directory, ".github"))).toBe(false);
-});
+test(
+  "init writes the workflow at the repository root, with the project as its working directory",
+  { tags: "slow" },
+  async () => {
+    const directory = createProject("repository/services/door", { ...SPEC, "requirements.txt": "" });
+    mkdirSync(path.join(root, "repository", ".git"));
+    const file = "../../.github/workflows/conformance-services-door.yml";
+    const output = await callSuccessfully("init", directory);
+    expect(output).toContain(`wrote  ${file}\n`);
+    expect(output).toContain("in this directory or a parent in the same git repository");
+    const text = readFileSync(path.join(directory, file), "utf8");
+    expect(text).toContain('    defaults:\n      run: { working-directory: "services/door" }\n    steps:');
+    expect(text).toContain('path: "services/door/runs/*/report.html"');
+    expect(existsSync(path.join(directory, ".github"))).toBe(false);
+  },
+);
 
 test("init saves the libraries that it finds or is given in the config file for later commands", async () => {
   const files = {

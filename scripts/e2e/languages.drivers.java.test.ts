@@ -9,7 +9,7 @@ import { replay } from "../../harness/cli/commands/replay/replay.ts";
 import type { ReplayReport } from "../../harness/replay/replayReport.ts";
 import type { SimulationReplayReport } from "../../harness/replay/simulation/simulationReport.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./fixtures/languageSetups.ts";
-import { isNightly } from "../../traces/fixtures/nightly.ts";
+import { isNightly, quickSample } from "../../traces/fixtures/nightly.ts";
 
 // Tests that the drivers of all languages give the same results, both in a native test and under `replay`.
 // The cases are in languages/walks.json.
@@ -64,7 +64,7 @@ describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
   const cases = CASES.filter(({ isSlow }) => isNightly || isSlow !== true);
   const runReplay = (odd: string, mode = {}) => runDriver(odd, { ...SPEC, ...mode, driver: program.run });
 
-  test.skipIf(program.isMissing).each(cases)(
+  test.skipIf(program.isMissing).each(quickSample(cases, 4))(
     "gives the expected result in a native test if it $odd",
     ({ odd, conforms, testSays = "conforms", step = [testSays], says = "" }) => {
       expect(program.problem).toBe("");
@@ -78,7 +78,7 @@ describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
     },
   );
 
-  test.skipIf(program.isMissing).each(cases)(
+  test.skipIf(program.isMissing).each(quickSample(cases, 4))(
     "gives the expected result under replay if it $odd",
     async ({ odd, conforms, replay: verdict = conforms ? "conforms" : "diverges", step = [], says = "" }) => {
       // The default walks take most of a test's time.

@@ -9,7 +9,7 @@ import { packageFile } from "../../harness/common/files.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./fixtures/languageSetups.ts";
 import * as fc from "fast-check";
 import { integers64, loggedIntegers } from "../../traces/fixtures/integers.ts";
-import { isNightly } from "../../traces/fixtures/nightly.ts";
+import { isNightly, quickSample } from "../../traces/fixtures/nightly.ts";
 
 // Tests that the recorders of all languages handle files in the same way. The cases are in
 // languages/recordings.json.
@@ -40,12 +40,12 @@ const CASES = JSON.parse(
 
 const root = directoryForSuite();
 
-/** JavaScript and Python need no compiler and are always tested. The other languages are tested nightly. */
+/** JavaScript and Python need no compiler and are tested in CI. The other languages are tested nightly. */
 const TESTED_LANGUAGES = LANGUAGE_SETUPS.filter(
   ({ name }) => isNightly || ["javascript", "python"].includes(name),
 );
 
-describe.each(TESTED_LANGUAGES)("the recorder for $name", (language) => {
+describe.each(quickSample(TESTED_LANGUAGES))("the recorder for $name", (language) => {
   const program = buildTestProgram(language, "record", path.join(root, language.name));
 
   test.skipIf(program.isMissing).each(CASES)("$name", async (testCase) => {

@@ -56,7 +56,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
       expect(problems).toEqual([]);
     });
 
-    test("supports the arrow keys, and has a URL for every event", async () => {
+    test("supports the arrow keys, and has a URL for every event", { tags: "slow" }, async () => {
       const { page } = await openReport(browser, file("real.html"), "#/run/0");
       await page.getByRole("listbox").focus();
       await page.keyboard.press("ArrowUp");
@@ -70,17 +70,23 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
       await expectSelected(reopened.page, "12 ");
     });
 
-    test("shows the spec's line coverage, and compares two runs side by side", async () => {
-      const { page, problems } = await openReport(browser, file("real.html"), "#/spec/0");
-      await page.locator(".module .never").first().waitFor();
-      expect(await page.locator(".module .taken").count()).toBeGreaterThan(10);
-      await page.goto(`file://${file("real.html")}#/compare/0/1`);
-      await page.getByRole("heading", { name: /^(The runs are identical up to|The runs differ)/ }).waitFor();
-      expect(await page.getByRole("listbox").count()).toBe(2);
-      expect(problems).toEqual([]);
-    });
+    test(
+      "shows the spec's line coverage, and compares two runs side by side",
+      { tags: "nightly" },
+      async () => {
+        const { page, problems } = await openReport(browser, file("real.html"), "#/spec/0");
+        await page.locator(".module .never").first().waitFor();
+        expect(await page.locator(".module .taken").count()).toBeGreaterThan(10);
+        await page.goto(`file://${file("real.html")}#/compare/0/1`);
+        await page
+          .getByRole("heading", { name: /^(The runs are identical up to|The runs differ)/ })
+          .waitFor();
+        expect(await page.getByRole("listbox").count()).toBe(2);
+        expect(problems).toEqual([]);
+      },
+    );
 
-    test("draws each arrow of the action flow from a node to a node", async () => {
+    test("draws each arrow of the action flow from a node to a node", { tags: "nightly" }, async () => {
       const { page } = await openReport(browser, file("real.html"), "#/spec/0");
       await page.getByText("Action flow per node").click();
       expect(await page.locator(".edge").allTextContents()).toContainEqual(
@@ -115,7 +121,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     return openReport(browser, report);
   };
 
-  test("brings the details of a clicked operation and the focus into view", async () => {
+  test("brings the details of a clicked operation and the focus into view", { tags: "nightly" }, async () => {
     const { page } = await openExample("register/wrong.edn");
     const operations = page.getByRole("region", { name: "Operations" });
     await operations.waitFor();
@@ -137,37 +143,45 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     }
   });
 
-  test("has the advice of the terminal, and draws only the order that the logs give", async () => {
-    const { page } = await openExample("jobs/wrong");
-    const advice = page.getByRole("region", { name: "Advice" });
-    await expectInView(advice);
-    expect(await advice.innerText()).toMatch(
-      /with silent: \["Crash"\] in the config.*may just as well be a real bug/su,
-    );
-    // The events are Submit(2) of the customer, and Eva's two Take.
-    const [submit, first, second] = await page.locator(".bar").evaluateAll(toLinks);
-    expect(await findDrawnOrder(page)).toEqual([[first, second]]);
-    expect(await page.locator(".anomaly tr").first().innerText()).toMatch(/Submit.*concurrent with/su);
-    await page.getByRole("button", { name: "Show the surrounding operations" }).click();
-    await page.locator(`.bar.overlaps[href="${submit}"]`).waitFor();
-    expect(await findDrawnOrder(page)).toEqual([[first, second]]);
-    expect(await page.locator(".bar.overlaps").count()).toBe(9);
-    await page.getByRole("button", { name: "Show only the conflict" }).click();
-    await page.setViewportSize(NARROW);
-    expect(await findCutOffTexts(page)).toEqual([]);
-  });
+  test(
+    "has the advice of the terminal, and draws only the order that the logs give",
+    { tags: "slow" },
+    async () => {
+      const { page } = await openExample("jobs/wrong");
+      const advice = page.getByRole("region", { name: "Advice" });
+      await expectInView(advice);
+      expect(await advice.innerText()).toMatch(
+        /with silent: \["Crash"\] in the config.*may just as well be a real bug/su,
+      );
+      // The events are Submit(2) of the customer, and Eva's two Take.
+      const [submit, first, second] = await page.locator(".bar").evaluateAll(toLinks);
+      expect(await findDrawnOrder(page)).toEqual([[first, second]]);
+      expect(await page.locator(".anomaly tr").first().innerText()).toMatch(/Submit.*concurrent with/su);
+      await page.getByRole("button", { name: "Show the surrounding operations" }).click();
+      await page.locator(`.bar.overlaps[href="${submit}"]`).waitFor();
+      expect(await findDrawnOrder(page)).toEqual([[first, second]]);
+      expect(await page.locator(".bar.overlaps").count()).toBe(9);
+      await page.getByRole("button", { name: "Show only the conflict" }).click();
+      await page.setViewportSize(NARROW);
+      expect(await findCutOffTexts(page)).toEqual([]);
+    },
+  );
 
-  test("explains a stale read with one value, unless the user asks for another order", async () => {
-    const { page } = await openExample("etcd-cluster/stale.ndjson");
-    await page.locator(".failure").waitFor();
-    const values = async () =>
-      new Set((await page.locator("main").innerText()).match(/(?<=value\s*= )[1-9]\d*/gu));
-    expect(await values()).toEqual(new Set(["29"]));
-    await page.getByText("after the longest valid order").click();
-    expect(await values()).toContain("31");
-  });
+  test(
+    "explains a stale read with one value, unless the user asks for another order",
+    { tags: "nightly" },
+    async () => {
+      const { page } = await openExample("etcd-cluster/stale.ndjson");
+      await page.locator(".failure").waitFor();
+      const values = async () =>
+        new Set((await page.locator("main").innerText()).match(/(?<=value\s*= )[1-9]\d*/gu));
+      expect(await values()).toEqual(new Set(["29"]));
+      await page.getByText("after the longest valid order").click();
+      expect(await values()).toContain("31");
+    },
+  );
 
-  test("opens on the conflict of a real history", async () => {
+  test("opens on the conflict of a real history", { tags: "slow" }, async () => {
     const { page, problems } = await openExample("register/wrong.edn");
     const diagram = page.getByRole("region", { name: "Operations" });
     await diagram.waitFor();
@@ -181,7 +195,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(problems).toEqual([]);
   });
 
-  test("says which variables only one of two compared runs logs", async () => {
+  test("says which variables only one of two compared runs logs", { tags: "nightly" }, async () => {
     const toResult = (
       name: string,
       ...states: readonly Readonly<Record<string, number>>[]
@@ -206,7 +220,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     }
   });
 
-  describe("of several projects", () => {
+  describe("of several projects", { tags: "slow" }, () => {
     beforeAll(async () => {
       const traces = (prefix: string): readonly SyntheticResult[] =>
         Array.from({ length: 60 }, (_, index) => ({ name: `${prefix}${index}`, events: [{ action: "Go" }] }));
@@ -261,7 +275,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     });
   });
 
-  test("opens the fold that hides the selected event", async () => {
+  test("opens the fold that hides the selected event", { tags: "slow" }, async () => {
     const events = Array.from({ length: 200 }, () => ({ action: "Go" }));
     const failed = { event: 100, action: "Go", conjunct: "ready" };
     writeFileSync(file("folded.html"), await syntheticReport([{ name: "folded", events, failed }]));
@@ -278,7 +292,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     await expectSelected(linked.page, "7 Go");
   });
 
-  test("links from a timeline entry to its log line", async () => {
+  test("links from a timeline entry to its log line", { tags: "slow" }, async () => {
     const name = "node1.log";
     const result: SyntheticResult = {
       name,
@@ -298,39 +312,43 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(problems).toEqual([]);
   });
 
-  test("opens a run on its table, and shows neither an incident nor an expected violation as a verdict", async () => {
-    const result = {
-      name: "a.log",
-      events: [{ action: "Go" }],
-      story: [{ text: "node1 died", isWrong: true, at: [] }],
-    };
-    const model = {
-      name: "split",
-      spec: "Made.tla",
-      cfg: "split.cfg",
-      verdict: "conforms",
-      violated: "Safe",
-    };
-    writeFileSync(
-      file("run.html"),
-      await syntheticRun({ made: [result] }, { models: [{ ...model, distinct: 2, counterexample: [] }] }),
-    );
-    const { page, problems } = await openReport(browser, file("run.html"));
-    expect(await page.getByRole("cell").allTextContents()).toEqual([
-      "made",
-      "conforms",
-      "-",
-      "1 trace (1 event)",
-    ]);
-    expect(await page.locator(".happened li:not(.wrong)").textContent()).toBe("node1 died");
-    expect(await page.locator(".entries .badge").allTextContents()).toEqual([
-      "expected violation",
-      "conforms",
-    ]);
-    expect(problems).toEqual([]);
-  });
+  test(
+    "opens a run on its table, and shows neither an incident nor an expected violation as a verdict",
+    { tags: "slow" },
+    async () => {
+      const result = {
+        name: "a.log",
+        events: [{ action: "Go" }],
+        story: [{ text: "node1 died", isWrong: true, at: [] }],
+      };
+      const model = {
+        name: "split",
+        spec: "Made.tla",
+        cfg: "split.cfg",
+        verdict: "conforms",
+        violated: "Safe",
+      };
+      writeFileSync(
+        file("run.html"),
+        await syntheticRun({ made: [result] }, { models: [{ ...model, distinct: 2, counterexample: [] }] }),
+      );
+      const { page, problems } = await openReport(browser, file("run.html"));
+      expect(await page.getByRole("cell").allTextContents()).toEqual([
+        "made",
+        "conforms",
+        "-",
+        "1 trace (1 event)",
+      ]);
+      expect(await page.locator(".happened li:not(.wrong)").textContent()).toBe("node1 died");
+      expect(await page.locator(".entries .badge").allTextContents()).toEqual([
+        "expected violation",
+        "conforms",
+      ]);
+      expect(problems).toEqual([]);
+    },
+  );
 
-  test("shows the lines of the spec and of the code side by side", async () => {
+  test("shows the lines of the spec and of the code side by side", { tags: "slow" }, async () => {
     const spec = [{ file: "Made.tla", line: 3, note: "is false" }];
     const code = ["go.ts", "gone.ts"].map((name) => ({ file: name, line: 2, note: "implements Go" }));
     const failure = { events: [{ action: "Go" }], failed: { event: 1, action: "Go", conjunct: "ready" } };
@@ -354,7 +372,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(problems).toEqual([]);
   });
 
-  test("shows what each fault of a cluster did, and what each link delivered", async () => {
+  test("shows what each fault of a cluster did, and what each link delivered", { tags: "slow" }, async () => {
     const counts = { connections: 0, bytes: 0, datagrams: 0 };
     const idle = { ...counts, step: "isolate c", kind: "cut", at: 0, programs: 0, hadEffect: false } as const;
     const run = {
@@ -375,7 +393,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(problems).toEqual([]);
   });
 
-  test("shows each client's operations around the failing operation", async () => {
+  test("shows each client's operations around the failing operation", { tags: "slow" }, async () => {
     const operation = (node: string, action: string, began: number, ended?: number) => ({
       node,
       action,
@@ -425,30 +443,34 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(problems).toEqual([]);
   });
 
-  test("keeps labels visible with many clients, and opens at the operation where the search stopped", async () => {
-    const operations = Array.from({ length: 30 }, (_, index) => ({
-      node: `c${index + 10}`,
-      action: `Call${index}`,
-      began: index + 1,
-      ended: index + 1.5,
-    }));
-    const events = [{ node: "c0", action: "Early", began: 0 }, ...operations];
-    writeFileSync(file("many.html"), await syntheticReport([{ name: "many.edn", events, matched: 29 }]));
-    const { page, problems } = await openReport(browser, file("many.html"), "#/run/0");
-    await expectSelected(page, "30 Call28");
-    expect(await page.locator(".bar.failed").textContent()).toBe("? Call28");
-    const centerOf = async (selector: string): Promise<number> => {
-      const { x = NaN, width = 0 } = (await page.locator(selector).boundingBox()) ?? {};
-      return x + width / 2;
-    };
-    const rightEdge = 2 * (await centerOf(".event-list"));
-    for (const selector of [".bar.open span", ".row.selected .number", '.dot[r="7"]']) {
-      expect(await centerOf(selector), selector).toBeGreaterThan(0);
-      expect(await centerOf(selector), selector).toBeLessThan(rightEdge);
-    }
-    expect(await centerOf('.heads [title="c38"]')).toBeCloseTo(await centerOf('.dot[r="7"]'), 0);
-    expect(problems).toEqual([]);
-  });
+  test(
+    "keeps labels visible with many clients, and opens at the operation where the search stopped",
+    { tags: "nightly" },
+    async () => {
+      const operations = Array.from({ length: 30 }, (_, index) => ({
+        node: `c${index + 10}`,
+        action: `Call${index}`,
+        began: index + 1,
+        ended: index + 1.5,
+      }));
+      const events = [{ node: "c0", action: "Early", began: 0 }, ...operations];
+      writeFileSync(file("many.html"), await syntheticReport([{ name: "many.edn", events, matched: 29 }]));
+      const { page, problems } = await openReport(browser, file("many.html"), "#/run/0");
+      await expectSelected(page, "30 Call28");
+      expect(await page.locator(".bar.failed").textContent()).toBe("? Call28");
+      const centerOf = async (selector: string): Promise<number> => {
+        const { x = NaN, width = 0 } = (await page.locator(selector).boundingBox()) ?? {};
+        return x + width / 2;
+      };
+      const rightEdge = 2 * (await centerOf(".event-list"));
+      for (const selector of [".bar.open span", ".row.selected .number", '.dot[r="7"]']) {
+        expect(await centerOf(selector), selector).toBeGreaterThan(0);
+        expect(await centerOf(selector), selector).toBeLessThan(rightEdge);
+      }
+      expect(await centerOf('.heads [title="c38"]')).toBeCloseTo(await centerOf('.dot[r="7"]'), 0);
+      expect(problems).toEqual([]);
+    },
+  );
 
   test("does not interpret trace contents as markup or script", async () => {
     const payload = `</script><script>alert(1)</script><img src="x" onerror="alert(2)">`;

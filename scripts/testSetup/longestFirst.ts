@@ -17,8 +17,10 @@ const LONGEST = [
   "blazingmqLogs/logs.java",
   "valueTable.java",
   // These always run.
-  "verdicts.dataTypes.java",
-  "check.badInput.java",
+  "truth.java",
+  "report.java",
+  "residents.java",
+  "commandDriver",
   "run/run.java",
 ];
 

@@ -4,7 +4,7 @@ import { findFirefox } from "../e2e/fixtures/findFirefox.ts";
 import { LANGUAGE_SETUPS } from "../e2e/fixtures/languageSetups.ts";
 import { hasZooKeeperServer, ZOOKEEPER_DIR } from "../e2e/fixtures/zookeeper.ts";
 import { missingForMongodb } from "../e2e/fixtures/mongodbSetup.ts";
-import { isNightly } from "../../traces/fixtures/nightly.ts";
+import { isNightly, runsSlowTests } from "../../traces/fixtures/nightly.ts";
 
 // Vitest only counts skipped tests, so a missing tool would look like a nightly test.
 
@@ -46,6 +46,7 @@ const nightlyReasons = (): readonly string[] => [
 
 export const reasonsToSkip = (withNightly: boolean): readonly string[] => [
   ...quickReasons(),
+  ...unless(runsSlowTests, "slow tests, which need CONFORMANCE_SLOW=1"),
   ...(withNightly ? nightlyReasons() : ["nightly tests, which need CONFORMANCE_FULL=1"]),
 ];
 

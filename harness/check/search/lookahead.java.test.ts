@@ -28,7 +28,7 @@ const orders = log(
   CUSTOMERS.map((c) => ({ action: "Bill", args: { c } })),
 );
 
-test("unlogged choices and silent steps do not multiply the moves", async () => {
+test("unlogged choices and silent steps do not multiply the moves", { tags: "slow" }, async () => {
   const reports = await checkRuns(
     {
       "conforms: later events show independent choices": [orders],

@@ -71,7 +71,7 @@ describe("if the likely successors are the wrong ones, a witness is still found 
       expect(search?.moves).toBeLessThan(3 * thresholds.firstPassBudget);
   };
 
-  test("for an action that mostly changes nothing, or hardly ever", () =>
+  test("for an action that mostly changes nothing, or hardly ever", { tags: "slow" }, () =>
     expectQuick(
       String.raw`EXTENDS Naturals, FiniteSets
 VARIABLE seen
@@ -86,7 +86,8 @@ Next == Idle \/ \E k \in 1..40 : Deliver(k) \/ Report(k)`,
           `Report ${size}`,
         ),
       ),
-    ));
+    ),
+  );
 
   test("for events without an action that change only unlogged variables", () =>
     expectQuick(

@@ -41,7 +41,7 @@ const targetOf = (name: string, lines: readonly string[], cfg = "", libraries: r
   return createWitnessTarget({ specFile, cfgFile, libraries }, tempDirectory);
 };
 
-test("plain TLC evaluates only the constant definitions that a witness uses", async () => {
+test("plain TLC evaluates only the constant definitions that a witness uses", { tags: "slow" }, async () => {
   const printing = (name: string): string => `${name} == IF PrintT("${name} is evaluated") THEN 1 ELSE 0`;
   const writeModule = (name: string, lines: readonly string[]): void =>
     writeFileSync(
@@ -364,25 +364,29 @@ describe("a witness with large integers", () => {
     return { target, written, ranTlc: plain.mayOverflow === true };
   };
 
-  test("comes with a jar that has no class of the search, and that is removed with it", async () => {
-    const { target, written, ranTlc } = await write("Logged", "x' \\in Int /\\ x' < x", -(2n ** 70n));
-    const { integerJar = "", command } = written.report;
-    expect({ ranTlc, command }).toEqual({
-      ranTlc: false,
-      command: expect.stringContaining(integerJar) as unknown,
-    });
-    const names = [
-      ...((await readZip(integerJar, { filter: () => true, maxBytes: Infinity }))?.keys() ?? []),
-    ];
-    expect(
-      names.filter(
-        (name) => !/^(?:tlc2|tla2sany)\/|^integers/.test(name) || /Conf_(?!Big|Override)/.test(name),
-      ),
-    ).toEqual([]);
-    expect(await checkWithTlc(written)).toBe("accepted");
-    await removeWitness("run.ndjson", target);
-    expect(existsSync(path.dirname(integerJar))).toBe(false);
-  });
+  test(
+    "comes with a jar that has no class of the search, and that is removed with it",
+    { tags: "slow" },
+    async () => {
+      const { target, written, ranTlc } = await write("Logged", "x' \\in Int /\\ x' < x", -(2n ** 70n));
+      const { integerJar = "", command } = written.report;
+      expect({ ranTlc, command }).toEqual({
+        ranTlc: false,
+        command: expect.stringContaining(integerJar) as unknown,
+      });
+      const names = [
+        ...((await readZip(integerJar, { filter: () => true, maxBytes: Infinity }))?.keys() ?? []),
+      ];
+      expect(
+        names.filter(
+          (name) => !/^(?:tlc2|tla2sany)\/|^integers/.test(name) || /Conf_(?!Big|Override)/.test(name),
+        ),
+      ).toEqual([]);
+      expect(await checkWithTlc(written)).toBe("accepted");
+      await removeWitness("run.ndjson", target);
+      expect(existsSync(path.dirname(integerJar))).toBe(false);
+    },
+  );
 
   test.each([
     { name: "Constant", next: "x' = N % 10", cfg: "CONSTANT N = 4294967296" },

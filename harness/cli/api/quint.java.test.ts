@@ -100,7 +100,7 @@ describe("a Quint spec", () => {
     }),
   );
 
-  it("takes the picks inside an action as its arguments", () =>
+  it("takes the picks inside an action as its arguments", { tags: "slow" }, () =>
     withTempDir(async (directory) => {
       const picks = path.join(directory, "picks.qnt");
       writeFileSync(picks, PICKS_SPEC);
@@ -129,7 +129,8 @@ describe("a Quint spec", () => {
         "wrapper.ndjson": "diverges",
         "unpassed.ndjson": "TRC041",
       });
-    }));
+    }),
+  );
 
   it.each([{}, { simulate: 20, seed: 1 }])("passes picks to a driver, with %j", { tags: "nightly" }, (mode) =>
     withTempDir(async (outDir) => {

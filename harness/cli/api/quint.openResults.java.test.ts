@@ -84,16 +84,20 @@ const validate = (runs: Readonly<Record<string, readonly object[]>>, options: ob
   });
 
 describe("a result that Quint leaves open", () => {
-  it("is that of any order in a witness, and of all orders in a refutation", async () => {
-    const reports = await validate(
-      Object.fromEntries(Object.entries(RUNS).map(([name, events]) => [name, events.map(toEvent)])),
-    );
-    expect([...reports].filter(([name, report]) => report?.verdict !== name.split(":")[0])).toEqual([]);
-    const textOf = (name: string): string => JSON.stringify(reports.get(`inconclusive: ${name}`));
-    expect(textOf("two calls of one fold differ")).toContain(`folds.qnt:${lineOf("def listOf")}`);
-    expect(textOf("another order of a large set")).toContain(`folds.qnt:${lineOf("action large")}`);
-    expect(textOf("an error after a fold")).toContain(`folds.qnt:${lineOf("x[9]")}`);
-  });
+  it(
+    "is that of any order in a witness, and of all orders in a refutation",
+    { tags: "nightly" },
+    async () => {
+      const reports = await validate(
+        Object.fromEntries(Object.entries(RUNS).map(([name, events]) => [name, events.map(toEvent)])),
+      );
+      expect([...reports].filter(([name, report]) => report?.verdict !== name.split(":")[0])).toEqual([]);
+      const textOf = (name: string): string => JSON.stringify(reports.get(`inconclusive: ${name}`));
+      expect(textOf("two calls of one fold differ")).toContain(`folds.qnt:${lineOf("def listOf")}`);
+      expect(textOf("another order of a large set")).toContain(`folds.qnt:${lineOf("action large")}`);
+      expect(textOf("an error after a fold")).toContain(`folds.qnt:${lineOf("x[9]")}`);
+    },
+  );
 
   it("covers the orders of Quint's simulator", { tags: "nightly" }, async () => {
     const quint = openQuintEvaluator(await parseText(SPEC.replace(/}$/, "val xs = x  val ys = y }")));

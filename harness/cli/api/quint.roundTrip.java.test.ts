@@ -38,7 +38,7 @@ const findWrongResults = (generator: RunGenerator, count: number): Promise<reado
   });
 
 describe("generated logs of a Quint spec with instances and inferred types", () => {
-  it("conform, unless they are damaged", async () => {
+  it("conform, unless they are damaged", { tags: "slow" }, async () => {
     const [wrong] = await findWrongResults(new RunGenerator(new CodeGenerator(), true), 14);
     expect(wrong).toBeUndefined();
   });

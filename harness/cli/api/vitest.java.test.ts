@@ -65,7 +65,7 @@ describe("the vitest plugin", () => {
     writeFileSync(path.join(projectDir, "nodes.test.js"), MULTI_NODE_TESTS);
   });
 
-  test("leaves stdout to a reporter whose output is parsed", () => {
+  test("leaves stdout to a reporter whose output is parsed", { tags: "nightly" }, () => {
     const { stdout, stderr } = runVitest("--reporter=tap-flat", "a.test", "-t", "has a fixture");
     expect(stdout).toMatch(/^TAP version 13\n1\.\.\d+\n(?:ok .*\n)+$/);
     expect(stderr).toContain("1 trace: 1 conform");
@@ -141,7 +141,7 @@ export default { test: { projects: [${configs.join()}] } };`,
     expect(stderr).toContain("the trace diverges from Lock");
   });
 
-  test("merges the nodes of a test into one run", () => {
+  test("merges the nodes of a test into one run", { tags: "slow" }, () => {
     const { status, stdout } = runVitest("nodes.test");
     expect(stdout).toContain("diverges     nodes.test.js > at once: 1 of 4 events matched");
     expect(stdout).toContain("2 traces: 1 conform, 1 diverge");

@@ -53,9 +53,12 @@ describe("tla-conformance debug", () => {
     expect(await readdir(directory)).not.toContain("~");
   });
 
-  test("takes a step by its number in the last list, and validate goes to the new divergence", async () => {
-    const files = {
-      "Dial.tla": `---- MODULE Dial ----
+  test(
+    "takes a step by its number in the last list, and validate goes to the new divergence",
+    { tags: "slow" },
+    async () => {
+      const files = {
+        "Dial.tla": `---- MODULE Dial ----
 EXTENDS Naturals
 VARIABLE n
 Init == n = 0
@@ -64,31 +67,36 @@ Up == n' = n + 1
 See(v) == n = v /\\ UNCHANGED n
 Next == (\\E v \\in 10..29 : Set(v)) \\/ Up \\/ \\E v \\in 1..2 : See(v)
 ====`,
-      "Dial.cfg": "INIT Init NEXT Next",
-      "dial.ndjson": [1, 1, 2].map((v) => `{"action":"See","args":{"v":${v}}}\n`).join(""),
-    };
-    for (const [name, text] of Object.entries(files)) await writeFile(path.join(directory, name), text);
-    const { stdout } = debug(
-      ["dial.ndjson", "--spec", "Dial.tla", "--cfg", "Dial.cfg"],
-      "steps\nsteps Up\ntake 1\nvalidate\n",
-    );
-    expect(stdout).toMatch(/^ {2}7 {2}Up [^]*^ {2}1 {2}Up .*\nUp\n/m);
-    expect(stdout).toMatch(/3 of 4 events matched\nevent 4 of 4, .*See\(v = 2\) is not allowed/);
-  });
+        "Dial.cfg": "INIT Init NEXT Next",
+        "dial.ndjson": [1, 1, 2].map((v) => `{"action":"See","args":{"v":${v}}}\n`).join(""),
+      };
+      for (const [name, text] of Object.entries(files)) await writeFile(path.join(directory, name), text);
+      const { stdout } = debug(
+        ["dial.ndjson", "--spec", "Dial.tla", "--cfg", "Dial.cfg"],
+        "steps\nsteps Up\ntake 1\nvalidate\n",
+      );
+      expect(stdout).toMatch(/^ {2}7 {2}Up [^]*^ {2}1 {2}Up .*\nUp\n/m);
+      expect(stdout).toMatch(/3 of 4 events matched\nevent 4 of 4, .*See\(v = 2\) is not allowed/);
+    },
+  );
 
-  test("orders overlapping operations by the linearization with the longest matching prefix", () => {
-    // Use the example in place, because its config file imports this package.
-    const exampleFile = (name: string): string => packageFile("docs", "example", "register", name);
-    const result = debug(
-      [exampleFile("wrong.edn"), "--config", exampleFile("conformance.config.mjs")],
-      "back\n",
-    );
-    expect(result.stdout, result.stderr).toContain(
-      "wrong.edn, line 18: Read(v = 2) is not allowed by the spec",
-    );
-    // The write that explains this read is indeterminate.
-    expect(result.stdout).toMatch(/event 8 of 9, .* line 16: Read\(v = 3\)/u);
-  });
+  test(
+    "orders overlapping operations by the linearization with the longest matching prefix",
+    { tags: "slow" },
+    () => {
+      // Use the example in place, because its config file imports this package.
+      const exampleFile = (name: string): string => packageFile("docs", "example", "register", name);
+      const result = debug(
+        [exampleFile("wrong.edn"), "--config", exampleFile("conformance.config.mjs")],
+        "back\n",
+      );
+      expect(result.stdout, result.stderr).toContain(
+        "wrong.edn, line 18: Read(v = 2) is not allowed by the spec",
+      );
+      // The write that explains this read is indeterminate.
+      expect(result.stdout).toMatch(/event 8 of 9, .* line 16: Read\(v = 3\)/u);
+    },
+  );
 
   test("opens the first failure of a test path", { tags: "nightly", timeout: 300_000 }, async () => {
     const files = {

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { quickSample } from "../../../traces/fixtures/nightly.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { SHARED_MEMORY_MIB } from "../../tlc/fixtures/installedToolchain.ts";
@@ -58,7 +59,7 @@ const CHECK = ["check", "run.ndjson"];
 describe("a state predicate under PROPERTY", { timeout: 120_000 }, () => {
   const ALL = "Few Each Instantiated Mixed Always Constant Refinement Bounded";
 
-  test.each([[CHECK], [["model"]], [["run"]]])("is named by %j", async (args) => {
+  test.each(quickSample([[CHECK], [["model"]], [["run"]]]))("is named by %j", async (args) => {
     const { status, named } = await runWith(ALL, {}, ...args);
     // A refused check has no warnings, such as the hint about Mixed.
     expect([status, named.filter((name) => name !== "Mixed")]).toEqual([65, ["Few", "Each", "Instantiated"]]);

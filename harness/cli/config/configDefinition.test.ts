@@ -17,7 +17,7 @@ test("the samples contain every key", () => {
   expect(unsampledFields(samples, jsonSchema), `seed ${SEED}`).toEqual([]);
 });
 
-test("the fast validator and Schema accept the same configs", () => {
+test("the fast validator and Schema accept the same configs", { tags: "slow" }, () => {
   const accepts = schemaAccepts(ConfigFile);
   const mutants = [...mutations(samples, jsonSchema)];
   expect(

@@ -74,7 +74,7 @@ describe("comparing a run with the base of its branch", () => {
     commit();
   });
 
-  it("finds no baseline if only the branch was run", async () => {
+  it("finds no baseline if only the branch was run", { tags: "slow" }, async () => {
     git("switch", "-qc", "topic");
     commit();
     await compareRun(["a"]);
@@ -106,22 +106,26 @@ describe("comparing a run with the base of its branch", () => {
     expect(await compareRun(["a"], { since: "main" })).toContain(": 1 new");
   });
 
-  it("falls back to an earlier commit of the base branch, and warns about the unchecked commits", async () => {
-    await compareRun([]);
-    git("switch", "-qc", "topic");
-    commit();
-    await compareRun(["a"]);
-    git("switch", "-q", "main");
-    git("merge", "-q", "--squash", "topic");
-    git("commit", "-qm", "squashed");
-    git("switch", "-qc", "next");
-    commit();
-    expect(await compareRun(["a"], { since: "main" })).toMatch(
-      /1 later commit never checked, which may explain the differences\):/,
-    );
-  });
+  it(
+    "falls back to an earlier commit of the base branch, and warns about the unchecked commits",
+    { tags: "slow" },
+    async () => {
+      await compareRun([]);
+      git("switch", "-qc", "topic");
+      commit();
+      await compareRun(["a"]);
+      git("switch", "-q", "main");
+      git("merge", "-q", "--squash", "topic");
+      git("commit", "-qm", "squashed");
+      git("switch", "-qc", "next");
+      commit();
+      expect(await compareRun(["a"], { since: "main" })).toMatch(
+        /1 later commit never checked, which may explain the differences\):/,
+      );
+    },
+  );
 
-  it("uses the baseline of the project in the same directory", async () => {
+  it("uses the baseline of the project in the same directory", { tags: "slow" }, async () => {
     mkdirSync("one");
     mkdirSync("two");
     await compareRun(["a"], { directory: "one" });
@@ -131,44 +135,48 @@ describe("comparing a run with the base of its branch", () => {
     expect(await compareRun(["a"], { since: "main", directory: "one" })).toContain(": 0 new");
   });
 
-  it.each([1, 2, 50])("finds the base of a GitHub pull request with fetch-depth %i", async (depth) => {
-    const githubEnv = { GITHUB_BASE_REF: "main" };
-    git("switch", "-qc", "topic");
-    commit();
-    git("switch", "-q", "main");
-    await compareRun([]);
-    const origin = process.cwd();
-    const clone = (): void => {
-      git(
-        "clone",
-        "-q",
-        "--depth",
-        String(depth),
-        "--branch",
-        "merged",
-        pathToFileURL(origin).href,
-        `${origin}-clone`,
+  it.each([1, 2, 50])(
+    "finds the base of a GitHub pull request with fetch-depth %i",
+    { tags: "slow" },
+    async (depth) => {
+      const githubEnv = { GITHUB_BASE_REF: "main" };
+      git("switch", "-qc", "topic");
+      commit();
+      git("switch", "-q", "main");
+      await compareRun([]);
+      const origin = process.cwd();
+      const clone = (): void => {
+        git(
+          "clone",
+          "-q",
+          "--depth",
+          String(depth),
+          "--branch",
+          "merged",
+          pathToFileURL(origin).href,
+          `${origin}-clone`,
+        );
+        process.chdir(`${origin}-clone`);
+      };
+      git("switch", "-qc", "merged");
+      git("merge", "-q", "--no-ff", "-m", "merge", "topic");
+      clone();
+      expect(await compareRun(["a"], githubEnv)).toMatch(/^since main \(\w{8}\):\ndivergences: 1 new/);
+      // The base branch advances to a commit without a baseline.
+      process.chdir(origin);
+      rmSync(`${origin}-clone`, { recursive: true });
+      git("switch", "-q", "main");
+      commit();
+      git("switch", "-qC", "merged");
+      git("merge", "-q", "--no-ff", "-m", "merge", "topic");
+      clone();
+      expect(await compareRun(["a"], githubEnv)).toMatch(
+        depth === 1 ? NO_BASELINE : /1 later commit never checked/,
       );
-      process.chdir(`${origin}-clone`);
-    };
-    git("switch", "-qc", "merged");
-    git("merge", "-q", "--no-ff", "-m", "merge", "topic");
-    clone();
-    expect(await compareRun(["a"], githubEnv)).toMatch(/^since main \(\w{8}\):\ndivergences: 1 new/);
-    // The base branch advances to a commit without a baseline.
-    process.chdir(origin);
-    rmSync(`${origin}-clone`, { recursive: true });
-    git("switch", "-q", "main");
-    commit();
-    git("switch", "-qC", "merged");
-    git("merge", "-q", "--no-ff", "-m", "merge", "topic");
-    clone();
-    expect(await compareRun(["a"], githubEnv)).toMatch(
-      depth === 1 ? NO_BASELINE : /1 later commit never checked/,
-    );
-  });
+    },
+  );
 
-  it("finds the base of a pull request whose head commit is checked out", async () => {
+  it("finds the base of a pull request whose head commit is checked out", { tags: "slow" }, async () => {
     await compareRun([]);
     git("switch", "-qc", "topic");
     commit();

@@ -100,7 +100,7 @@ describe("the MCP server", () => {
     expect(explanation.text).toContain("holder: the spec expects c2, the trace has c1");
   });
 
-  it("runs every tool", async () => {
+  it("runs every tool", { tags: "slow", timeout: 200_000 }, async () => {
     const client = await connect(createProject("desk", DESK), "2026-07-28");
     const { tools } = await client.listTools();
     expect(tools.map(({ name }) => name)).toEqual([
@@ -133,7 +133,7 @@ describe("the MCP server", () => {
     expect(existsSync(path.join(root, "desk", "runs"))).toBe(false);
     const writingTools = tools.filter(({ annotations }) => annotations?.readOnlyHint !== true);
     expect(writingTools.map(({ name }) => name)).toEqual(["replay"]);
-  }, 200_000);
+  });
 
   it("tests the code as it is at each call", { tags: "nightly", timeout: 400_000 }, async () => {
     const directory = createProject("desk", DESK);
@@ -223,7 +223,7 @@ describe("the MCP server", () => {
     },
   );
 
-  it("explains what is wrong with an invalid call", async () => {
+  it("explains what is wrong with an invalid call", { tags: "nightly", timeout: 100_000 }, async () => {
     const directory = createProject("desk", DESK);
     const client = await connect(directory);
     writeFileSync(path.join(directory, "truncated.ndjson"), DESK["run.ndjson"].slice(0, -10));
@@ -247,7 +247,7 @@ describe("the MCP server", () => {
       expect([tool, args, isError, text]).toEqual([tool, args, true, expect.stringContaining(message)]);
     }
     expect((await callTool(client, "check", { paths: [trace] })).isError).toBe(false);
-  }, 100_000);
+  });
 
   it("does not read files outside the project", async () => {
     const directory = createProject("mail");

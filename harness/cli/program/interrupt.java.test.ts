@@ -82,7 +82,7 @@ const listDescendants = (temporary: string): readonly string[] =>
   );
 
 describe.skipIf(process.platform === "win32")("while the user's code hangs", () => {
-  test("a second Ctrl-C ends the command at once", async () => {
+  test("a second Ctrl-C ends the command at once", { tags: "slow" }, async () => {
     const { child, exited } = await startHanging(["run"], "models: loop()");
     child.kill("SIGINT");
     await delay(1300);

@@ -83,8 +83,9 @@ const expectOneJvm = async (command: string, exitCode: number): Promise<void> =>
 };
 
 describe.skipIf(process.platform === "win32")("the JVMs of a command", () => {
-  test("check starts one, whether or not a trace diverges", () =>
-    expectOneJvm("check good.ndjson bad.ndjson history.ndjson --coverage", 1));
+  test("check starts one, whether or not a trace diverges", { tags: "slow" }, () =>
+    expectOneJvm("check good.ndjson bad.ndjson history.ndjson --coverage", 1),
+  );
 
   test.for([
     ["check bad.ndjson --verbose", 1],

@@ -49,7 +49,7 @@ const expectNoStackTrace = ({ out, err }: ProcessResult): void => {
 
 test("reports a usage error for a missing command, an unknown command or an unknown option", async () => {
   for (const args of [[], ["frobnicate"], ["check", "--frobnicate", "x"], ["check"]]) {
-    const result = await runCli(args);
+    const result = await (args.length === 0 ? runCli : callCli)(args);
     expect([args, result.code]).toEqual([args, 64]);
     expectNoStackTrace(result);
   }
@@ -83,7 +83,7 @@ test("reports bad input for a missing file and for a directory without traces", 
   expect(empty.code).toBe(65);
 });
 
-test("reports bad input, with the file name, for a spec that does not parse", async () => {
+test("reports bad input, with the file name, for a spec that does not parse", { tags: "slow" }, async () => {
   const spec = await write("Broken.tla", "---- MODULE Broken ----\nVARIABLE x\nInit == x = \n====\n");
   const cfg = await write("Broken.cfg", "INIT Init\nNEXT Next\n");
   const result = await runCli(["model", "--spec", spec, "--cfg", cfg]);
@@ -106,7 +106,7 @@ test("warns about a cfg that assigns an undeclared constant", async () => {
   expect((await callCli(["check", trace, "--spec", spec, "--cfg", validCfg])).code).toBe(0);
 });
 
-test("accepts a cfg in a different directory from the spec", async () => {
+test("accepts a cfg in a different directory from the spec", { tags: "slow" }, async () => {
   const cfgDir = await mkdtemp(path.join(tempDir, "cfgs-"));
   const cfg = await write(
     path.join(path.basename(cfgDir), "Other.cfg"),
@@ -145,7 +145,7 @@ test("does not report a missing temporary directory as missing Java", async () =
   expect(result.out).not.toContain("JAV0");
 });
 
-test("reports a tool failure for a file that is not a jar", async () => {
+test("reports a tool failure for a file that is not a jar", { tags: "slow" }, async () => {
   const result = await runCli(["doctor", "--tla2tools", await write("fake.jar", "not a jar")]);
   expect(result.code).toBe(70);
   expect(result.out).toContain("fake.jar");
@@ -256,6 +256,7 @@ test("Ctrl-C prints and saves the partial results as inconclusive", async () => 
 
 test.each(["SIGINT", "SIGTERM"] as const)(
   "%s during a replay prints the differences found so far",
+  { tags: "slow" },
   async (signal) => {
     const markerFile = path.join(tempDir, `${signal}.txt`);
     const deskDir = packageFile("docs", "example", "desk");

@@ -45,11 +45,15 @@ const expectExit = async (code: number, config: object, ...args: readonly string
 };
 
 describe("the definitions of a config file", { timeout: 120_000 }, () => {
-  test("apply to the model checking, the graph and the saved failures of a cfg that names them", async () => {
-    await expectExit(1, { driver: "wrong.mjs" }, "replay", "--simulate", "3");
-    expect(readdirSync(path.join(root, "regressions"))).toHaveLength(1);
-    expect(await expectExit(0, {}, "run", "--no-mutation")).toContain("1 regression test");
-  });
+  test(
+    "apply to the model checking, the graph and the saved failures of a cfg that names them",
+    { tags: "slow" },
+    async () => {
+      await expectExit(1, { driver: "wrong.mjs" }, "replay", "--simulate", "3");
+      expect(readdirSync(path.join(root, "regressions"))).toHaveLength(1);
+      expect(await expectExit(0, {}, "run", "--no-mutation")).toContain("1 regression test");
+    },
+  );
 
   test("apply to a simulated model, and to a counterexample", { tags: "nightly" }, async () => {
     await expectExit(0, { models: { "Defined.cfg": { simulate: 3 } } }, "run", "--no-mutation");

@@ -212,7 +212,7 @@ describe("the monitor agrees with the exhaustive search", () => {
     expect((await compareGenerated(seed, 600, false)).length).toBeGreaterThan(0);
   });
 
-  test("on a spec that copies some ids and inspects others", () =>
+  test("on a spec that copies some ids and inspects others", { tags: "slow" }, () =>
     withIdSpec({ deadlines: { Drains: { steps: 3 } } }, async (spec, baseSession) => {
       const coverage = planCoverage(spec);
       const traces = idTraces(Object.keys(ID_EVENTS), 25);
@@ -275,7 +275,8 @@ describe("the monitor agrees with the exhaustive search", () => {
       };
       expect((await statesAfter(5))?.[0]).toContainEqual(set([int(2 ** 40)]));
       expect(await statesAfter(numberPlaceholder(0))).toBeNull();
-    }));
+    }),
+  );
 
   test("on 64-bit ids, deadlines in milliseconds and complete runs", () =>
     withIdSpec(

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { runsSlowTests } from "../../../traces/fixtures/nightly.ts";
 import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
 import { FEATURES } from "./fixtures/features.ts";
 import { RELATIONS } from "./fixtures/relations.ts";
@@ -31,10 +32,17 @@ describe("the verdict on a run does not depend on how it is checked", () => {
   test("on one spec", async () => {
     const { checkSpec, counts, exceptions } = createSuite();
     const selects = (relation: string): boolean => QUICK_RELATIONS.includes(relation);
-    expect((await checkSpec({ seed: 7, runs: 100, sampleSize: 1, selects, logs: 100 })).join("\n\n")).toBe(
+    const size = runsSlowTests ? 100 : 40;
+    expect((await checkSpec({ seed: 7, runs: size, sampleSize: 1, selects, logs: size })).join("\n\n")).toBe(
       "",
     );
-    const covered = [...QUICK_RELATIONS, ...ALL_FEATURES, "conforms", "diverges", "inconclusive"];
+    const covered = [
+      ...QUICK_RELATIONS,
+      ...(runsSlowTests ? ALL_FEATURES : []),
+      "conforms",
+      "diverges",
+      "inconclusive",
+    ];
     expect(covered.filter((key) => !counts.has(key))).toEqual([]);
     expect(exceptions.describe("frequent")).toEqual([]);
   });

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { parseText, translateUnchecked } from "../fixtures/quintPackage.ts";
 

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
+import { quickSample } from "../../../traces/fixtures/nightly.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { int } from "../../spec/values/value.ts";
 import { coverGraph } from "../graph/cover.ts";
@@ -166,10 +167,12 @@ describe("a driver that runs as a separate process", () => {
     ).toMatch(/^diverges/);
   });
 
-  it.each([
-    ["crashes", "process.exit(3);"],
-    ["hangs", "for (;;);"],
-  ])("still reports a difference if the process %s afterwards", async (_name, failureCode) => {
+  it.each(
+    quickSample([
+      ["crashes", "process.exit(3);"],
+      ["hangs", "for (;;);"],
+    ]),
+  )("still reports a difference if the process %s afterwards", async (_name, failureCode) => {
     const injectedCode = `if (state.last === "odd") ${failureCode}
       ${AT_TRIGGER_STEP} { state = { n: 4, last: "odd" }; send(seq++, { state }); continue; }`;
     expect(await replaySummary(driverSource(injectedCode))).toMatch(/^diverges \d+\/17, [1-9]/);
@@ -198,12 +201,14 @@ describe("a driver that runs as a separate process", () => {
     expect(await replaySummary(driverSource(`${AT_TRIGGER_STEP} { ${injectedCode} }`))).toMatch(expected);
   });
 
-  it.each([
-    ["exits", "process.exit(7);", "exited with code 7"],
-    ["is killed", 'process.kill(process.pid, "SIGKILL");', "was terminated by SIGKILL"],
-    ["throws", 'throw new Error("oh no");', "exited with code 1; output:[^]*oh no"],
-    ["reports an error", 'send(seq++, { error: "no disk" }); process.exit(1);', "failed: no disk"],
-  ])(
+  it.each(
+    quickSample([
+      ["exits", "process.exit(7);", "exited with code 7"],
+      ["is killed", 'process.kill(process.pid, "SIGKILL");', "was terminated by SIGKILL"],
+      ["throws", 'throw new Error("oh no");', "exited with code 1; output:[^]*oh no"],
+      ["reports an error", 'send(seq++, { error: "no disk" }); process.exit(1);', "failed: no disk"],
+    ]),
+  )(
     "continues with the remaining steps if the process %s during one step",
     async (_, injectedCode, reason) => {
       expect(await replaySummary(driverSource(`${AT_TRIGGER_STEP} { ${injectedCode} }`))).toMatch(
@@ -212,29 +217,35 @@ describe("a driver that runs as a separate process", () => {
     },
   );
 
-  it("keeps the cause of a crash when a long stack trace follows it", async () => {
+  it("keeps the cause of a crash when a long stack trace follows it", { tags: "slow" }, async () => {
     const injectedCode = `${AT_TRIGGER_STEP} { console.error("panic: no room" + "\\n  frame".repeat(50)); process.exit(2); }`;
     expect(await replaySummary(driverSource(injectedCode))).toMatch(
       /exited with code 2; output:\npanic: no room\n {2}frame/,
     );
   });
 
-  it("attributes a crash that does not recur to the test path in which it happened", async () => {
-    // Many requests are pending at the time of the crash, and the driver buffers the responses to each
-    // request.
-    const graph = counterGraph(Array.from({ length: 300 }, (_, index) => ({ n: 4, last: `start ${index}` })));
-    const failOnce = `if (state.last === "start 250" && !existsSync("crashed")) { writeFileSync("crashed", ""); process.exit(3); }`;
-    const loaded = await openSource(driverSource(failOnce, { isBuffered: true }));
-    if (!loaded.ok) throw new Error("the driver failed to load");
-    const result = await driveAndStop(loaded.value, () =>
-      loaded.value.use({ actions: new Set() }, (driver) =>
-        replayWith({ graph, cover: coverGraph(graph), ...SHORT_WALKS }, driver),
-      ),
-    );
-    const starts =
-      result.ok && result.value.failures.map(({ counterexample }) => counterexample[0]?.state["last"]);
-    expect(starts).toEqual(['"start 250"']);
-  });
+  it(
+    "attributes a crash that does not recur to the test path in which it happened",
+    { tags: "slow" },
+    async () => {
+      // Many requests are pending at the time of the crash, and the driver buffers the responses to each
+      // request.
+      const graph = counterGraph(
+        Array.from({ length: 300 }, (_, index) => ({ n: 4, last: `start ${index}` })),
+      );
+      const failOnce = `if (state.last === "start 250" && !existsSync("crashed")) { writeFileSync("crashed", ""); process.exit(3); }`;
+      const loaded = await openSource(driverSource(failOnce, { isBuffered: true }));
+      if (!loaded.ok) throw new Error("the driver failed to load");
+      const result = await driveAndStop(loaded.value, () =>
+        loaded.value.use({ actions: new Set() }, (driver) =>
+          replayWith({ graph, cover: coverGraph(graph), ...SHORT_WALKS }, driver),
+        ),
+      );
+      const starts =
+        result.ok && result.value.failures.map(({ counterexample }) => counterexample[0]?.state["last"]);
+      expect(starts).toEqual(['"start 250"']);
+    },
+  );
 
   it("compares the state after repeating steps to discard prefetched requests", async () => {
     const loaded = await openSource(
@@ -265,7 +276,7 @@ describe("a driver that runs as a separate process", () => {
     );
   });
 
-  it("reports a hang that does not recur", async () => {
+  it("reports a hang that does not recur", { tags: "slow" }, async () => {
     const failOnce = 'if (requests > 2 && !existsSync("struck")) { writeFileSync("struck", ""); for (;;); }';
     expect(await replaySummary(driverSource(failOnce))).toMatch(/^diverges \d+\/17, 1 failures/);
   });
@@ -288,33 +299,37 @@ describe("a driver that runs as a separate process", () => {
     ],
     ["is killed", 'process.kill(process.pid, "SIGKILL");', /^DRV008 during shutdown, /],
     ["hangs", "for (;;);", /^conforms 17\/17, 0 failures; DRV010 .*the driver did not exit within 1 s$/],
-  ])("reports that the process %s during shutdown", async (_, shutdownCode, reason) => {
+  ])("reports that the process %s during shutdown", { tags: "slow" }, async (_, shutdownCode, reason) => {
     // The replay ends with prefetched steps that it does not need. A slow driver is still working on them.
     const slow = "await new Promise((resolve) => setTimeout(resolve, 3));";
     const summary = await replaySummary(driverSource(slow) + shutdownCode);
     expect(summary).toMatch(reason);
   });
 
-  it("reports that a path fails only after earlier paths, with a command that reproduces the failure", async () => {
-    // The eighth reset in a process fails, regardless of how many start requests the process has received.
-    const leak = `if (step.action !== "Inc" && state.n > 0 && (globalThis.resets = (globalThis.resets ?? 0) + 1) >= 8) {
+  it(
+    "reports that a path fails only after earlier paths, with a command that reproduces the failure",
+    { tags: "slow" },
+    async () => {
+      // The eighth reset in a process fails, regardless of how many start requests the process has received.
+      const leak = `if (step.action !== "Inc" && state.n > 0 && (globalThis.resets = (globalThis.resets ?? 0) + 1) >= 8) {
       send(seq++, { error: "no sockets" }); process.exit(1); }`;
-    const loaded = await openSource(driverSource(leak));
-    if (!loaded.ok) throw new Error("the driver failed to load");
-    const graph = counterGraph();
-    const result = await driveAndStop(loaded.value, () =>
-      loaded.value.use({ actions: new Set() }, (driver) =>
-        Promise.resolve({
-          whole: replayWith(
-            { graph, cover: coverGraph(graph), commandFor: (pathText) => pathText ?? "all" },
-            driver,
-          ),
-        }),
-      ),
-    );
-    if (!result.ok) throw new Error("no report");
-    expect(result.value.whole.failures[0]).toMatchObject({ passesAlone: true, command: "all" });
-  });
+      const loaded = await openSource(driverSource(leak));
+      if (!loaded.ok) throw new Error("the driver failed to load");
+      const graph = counterGraph();
+      const result = await driveAndStop(loaded.value, () =>
+        loaded.value.use({ actions: new Set() }, (driver) =>
+          Promise.resolve({
+            whole: replayWith(
+              { graph, cover: coverGraph(graph), commandFor: (pathText) => pathText ?? "all" },
+              driver,
+            ),
+          }),
+        ),
+      );
+      if (!result.ok) throw new Error("no report");
+      expect(result.value.whole.failures[0]).toMatchObject({ passesAlone: true, command: "all" });
+    },
+  );
 
   it("gives up if the process crashes on every path", { tags: "nightly" }, async () => {
     const starts = path.join(root, "starts.txt");

@@ -316,23 +316,27 @@ describe("an exploration", () => {
     expect(await reportOf({ next })).toMatchObject({ states: 2, errors: [] });
   });
 
-  it("keeps the values and levels of states when the queue is too long for the heap", async () => {
-    const result = await buildTinySpec({
-      next: [
-        "CONSTANT Nobody",
-        'Wide(n) == [n |-> n, rest |-> <<Nobody, "Zoé", {m \\in 1..2 : m < n}, [b \\in BOOLEAN |-> SUBSET {b}]>>]',
-        `Spread == TLCGet("level") = 1 /\\ \\E n \\in 1..9000 : x' = Wide(n)`,
-        `Check == TLCGet("level") = 2 /\\ x = Wide(x.n) /\\ x.rest[2] \\o "!" = "Zoé!" /\\ x' = x`,
-        "Next == Spread \\/ Check",
-      ].join("\n"),
-      cfg: "CONSTANT Nobody = Nobody",
-    });
-    expect(result.ok ? result.value.report : result.problems).toMatchObject({
-      states: 9001,
-      actions: { Spread: 9000, Check: 9000 },
-      errors: [],
-    });
-  });
+  it(
+    "keeps the values and levels of states when the queue is too long for the heap",
+    { tags: "slow" },
+    async () => {
+      const result = await buildTinySpec({
+        next: [
+          "CONSTANT Nobody",
+          'Wide(n) == [n |-> n, rest |-> <<Nobody, "Zoé", {m \\in 1..2 : m < n}, [b \\in BOOLEAN |-> SUBSET {b}]>>]',
+          `Spread == TLCGet("level") = 1 /\\ \\E n \\in 1..9000 : x' = Wide(n)`,
+          `Check == TLCGet("level") = 2 /\\ x = Wide(x.n) /\\ x.rest[2] \\o "!" = "Zoé!" /\\ x' = x`,
+          "Next == Spread \\/ Check",
+        ].join("\n"),
+        cfg: "CONSTANT Nobody = Nobody",
+      });
+      expect(result.ok ? result.value.report : result.problems).toMatchObject({
+        states: 9001,
+        actions: { Spread: 9000, Check: 9000 },
+        errors: [],
+      });
+    },
+  );
 
   /** Leaves the parts of a truncated exploration behind, as if it had been interrupted. */
   const interruptPool = async (): Promise<GraphRequest> => {
@@ -357,7 +361,7 @@ describe("an exploration", () => {
     depth,
   ];
 
-  it("is resumed from its saved parts, or restarted if they are corrupt", async () => {
+  it("is resumed from its saved parts, or restarted if they are corrupt", { tags: "slow" }, async () => {
     const expected = contentOf(await buildFixture("Pool.cfg"));
     expect(contentOf(await buildFixture("Pool.cfg", await interruptPool()))).toEqual(expected);
     expect(messages).toContain("graph: resuming where TLC was stopped");

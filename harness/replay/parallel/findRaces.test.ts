@@ -121,7 +121,7 @@ describe("an asynchronous driver", () => {
     expect(lostUpdate?.orders[0]?.state["n"]).not.toBe(lostUpdate?.shown?.["n"]);
   });
 
-  it("conforms if it serializes its steps", async () => {
+  it("conforms if it serializes its steps", { tags: "slow" }, async () => {
     const { verdict, failures, warnings, parallel } = await runRaceSearch(asyncDriver("", true));
     expect([verdict, failures, warnings]).toEqual(["conforms", [], []]);
     expect(parallel.runs).toBeGreaterThan(10);
@@ -193,7 +193,7 @@ describe("an asynchronous driver", () => {
     },
   );
 
-  it("is detected early as never overlapping if it returns synchronously", async () => {
+  it("is detected early as never overlapping if it returns synchronously", { tags: "slow" }, async () => {
     const file = asyncDriver("");
     const syncFile = path.join(root, "once.mjs");
     writeFileSync(
@@ -289,6 +289,7 @@ describe("a driver that runs as a separate process", () => {
     ],
   ])(
     "gets a sequential path instead of a race if it %s during a single step",
+    { tags: "slow" },
     async (_, injectedCode, reason) => {
       const driver = commandDriver(`if (member.action === "Reset" && state.n === 1) { ${injectedCode} }`);
       const { failures } = await runRaceSearch(driver, { fixedGroup: AFTER_ONE_INC });

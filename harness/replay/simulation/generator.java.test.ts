@@ -214,30 +214,34 @@ const numberIn = ({ values }: { readonly values: SpecState }): bigint =>
   [...values.values()].flatMap(integersIn)[0] ?? 0n;
 
 describe("sampled choices", () => {
-  test("give only steps of the spec, reach the usual limits, and can be followed again", async () => {
-    const { use } = await openSampled();
-    await use(async (generator) => {
-      const behaviours = await walks(20, 10)(generator);
-      const steps = behaviours
-        .flatMap(statesOf)
-        .flatMap((state) =>
-          state.outgoing.map(
-            ({ step, target }) => [step.named.action, numberIn(state), numberIn(target)] as const,
-          ),
-        );
-      expect(steps.filter(([action, from, to]) => SAMPLED[action]?.[1](from, to) !== true)).toEqual([]);
-      expect(new Set(steps.map(([action]) => action))).toEqual(new Set(Object.keys(SAMPLED)));
-      const assigned = new Set(steps.flatMap(([action, , to]) => (action === "Assign" ? to : [])));
-      const limits = [0n, -1n, 2n ** 31n, 2n ** 53n + 1n, 2n ** 64n];
-      expect(limits.filter((limit) => !assigned.has(limit))).toEqual([]);
-      expect(new Set(behaviours.map(({ start }) => numberIn(start))).size).toBeGreaterThan(10);
-      for (const behaviour of behaviours) {
-        const { values: from, samples: initialSamples } = behaviour.start;
-        const followed = await generator.follow({ from, initialSamples, steps: requestedSteps(behaviour) });
-        expect(edgesOf(followed)).toEqual(edgesOf(behaviour));
-      }
-    });
-  });
+  test(
+    "give only steps of the spec, reach the usual limits, and can be followed again",
+    { tags: "slow" },
+    async () => {
+      const { use } = await openSampled();
+      await use(async (generator) => {
+        const behaviours = await walks(20, 10)(generator);
+        const steps = behaviours
+          .flatMap(statesOf)
+          .flatMap((state) =>
+            state.outgoing.map(
+              ({ step, target }) => [step.named.action, numberIn(state), numberIn(target)] as const,
+            ),
+          );
+        expect(steps.filter(([action, from, to]) => SAMPLED[action]?.[1](from, to) !== true)).toEqual([]);
+        expect(new Set(steps.map(([action]) => action))).toEqual(new Set(Object.keys(SAMPLED)));
+        const assigned = new Set(steps.flatMap(([action, , to]) => (action === "Assign" ? to : [])));
+        const limits = [0n, -1n, 2n ** 31n, 2n ** 53n + 1n, 2n ** 64n];
+        expect(limits.filter((limit) => !assigned.has(limit))).toEqual([]);
+        expect(new Set(behaviours.map(({ start }) => numberIn(start))).size).toBeGreaterThan(10);
+        for (const behaviour of behaviours) {
+          const { values: from, samples: initialSamples } = behaviour.start;
+          const followed = await generator.follow({ from, initialSamples, steps: requestedSteps(behaviour) });
+          expect(edgesOf(followed)).toEqual(edgesOf(behaviour));
+        }
+      });
+    },
+  );
 
   test("can always exceed the numbers in the state", NIGHTLY, async () => {
     const { use } = await openCounter("Next == \\E t \\in Nat : t > n /\\ n' = t", "", "n = 2^300");

@@ -66,7 +66,7 @@ const SIGNATURES: readonly (readonly [strategy: string, minimum: number, scenari
 ];
 
 describe("the strategies of a simulation", () => {
-  test("all have a share of the first behaviours of a shard", () =>
+  test("all have a share of the first behaviours of a shard", { tags: "slow" }, () =>
     withShape("Buffer", async ({ walk }) => {
       const behaviours = await Promise.all(
         Array.from({ length: 4 * 51 }, (_, index) => walk({ number: index + 1, length: 100 })),
@@ -78,7 +78,8 @@ describe("the strategies of a simulation", () => {
             minimum,
           );
       }
-    }));
+    }),
+  );
 
   // Behaviours with different numbers are as independent as those of different seeds.
   test.each(Object.entries(SCENARIOS))(

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { isNightly } from "../../../traces/fixtures/nightly.ts";
 import type { CheckReport, SearchReport, TraceReport } from "../../check/checkReport.ts";
 import { formatCheckReport, formatTrace } from "./checkText.ts";
 
@@ -110,10 +111,12 @@ describe("several diverging runs", () => {
   });
 
   test("are all listed only by --verbose if they are many, which explains one of them", () => {
-    expect(countPlaces(format(10_000, false))).toBe(11);
-    expect(format(10_000, false)).toContain("and 9989 more (use --verbose to list them)");
-    expect(countPlaces(format(10_000, true))).toBe(10_000);
-    expect(format(10_000, true).match(/state:/g)).toHaveLength(1);
+    const count = isNightly ? 10_000 : 300;
+    const [short, verbose] = [format(count, false), format(count, true)];
+    expect(countPlaces(short)).toBe(11);
+    expect(short).toContain(`and ${count - 11} more (use --verbose to list them)`);
+    expect(countPlaces(verbose)).toBe(count);
+    expect(verbose.match(/state:/g)).toHaveLength(1);
   });
 
   test("have abridged states with --verbose", () => {

@@ -46,16 +46,32 @@ describe("checkModels", () => {
       request("no such file", "Slots", { cfgFile: fixtureFile("Nowhere.cfg") }),
     ];
     report = await withTempDir((directory) =>
-      checkModels(requests, createTestSession(path.join(directory, "run")), { coverage: true }),
+      checkModels(requests, createTestSession(path.join(directory, "run"))),
     );
   });
   const resultOf = (name: string) => report.models.find((model) => model.name === name);
 
   test("reports the statistics of the first model at the top level", () => {
     expect(report).toMatchObject({ command: "model", ...STATISTICS, violated: null, counterexample: [] });
-    expect(report.actions["Fill"]?.generated).toBeGreaterThan(0);
     expect(report.tlc.runs).toBe(14);
   });
+
+  // A run with coverage needs its own JVM.
+  test(
+    "counts the steps of each action with coverage, and finds the same violation",
+    { tags: "slow" },
+    async () => {
+      const requests = [
+        request("holds", "Slots"),
+        request("through Set", "Laws", { ...LOW, through: ["Set"] }),
+      ];
+      const covered = await withTempDir((directory) =>
+        checkModels(requests, createTestSession(path.join(directory, "run")), { coverage: true }),
+      );
+      expect(covered).toMatchObject({ verdict: "conforms", ...STATISTICS });
+      expect(covered.actions["Fill"]?.generated).toBeGreaterThan(0);
+    },
+  );
 
   test.each([
     ["holds", "conforms"],
@@ -134,7 +150,7 @@ const checkCfgs = (
     return checkModels(requests, createTestSession(path.join(directory, "run")));
   });
 
-test("a model's entry can ask for the deadlock check that its cfg turns off", async () => {
+test("a model's entry can ask for the deadlock check that its cfg turns off", { tags: "slow" }, async () => {
   const body = "Init == x = 0\nNext == x = 0 /\\ x' = 1";
   const report = await checkCfgs(body, ["INIT Init NEXT Next CHECK_DEADLOCK FALSE"], { checkDeadlock: true });
   expect(report).toMatchObject({ verdict: "diverges", violated: "deadlock" });
@@ -182,7 +198,7 @@ Low == x < 2`;
       })
     ).map((separators) => WORDS.map((word, index) => `${separators[index] ?? ""}${word}`).join(""));
 
-  test("is checked whole if that text is white space or a comment", async () => {
+  test("is checked whole if that text is white space or a comment", { tags: "slow" }, async () => {
     const { models } = await checkCfgs(body, await generateCfgs(fc.constantFrom(...SEPARATORS), 4));
     expect(models.map(({ violated }) => violated)).toEqual(Array(4).fill("Low"));
   });

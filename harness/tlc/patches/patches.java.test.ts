@@ -176,7 +176,7 @@ describe("the patches for TLC's bugs", () => {
     },
   );
 
-  it("find a liveness violation if workers finish states out of order", async () => {
+  it("find a liveness violation if workers finish states out of order", { tags: "slow" }, async () => {
     expect(await checkWithTwoWorkers(patched())).toMatchObject({
       kind: "violated",
       violationKind: "property",
@@ -198,7 +198,7 @@ describe("the patches for TLC's bugs", () => {
     ]);
   });
 
-  it("give all workers the same value of a random constant", async () => {
+  it("give all workers the same value of a random constant", { tags: "slow" }, async () => {
     expect(await checkRandomConstant(patched())).toBe("finished");
   });
 
@@ -303,7 +303,7 @@ Moves == [][x' # x]_x`;
     expect(await checkArity("a, b", unpatched())).toEqual({ kind: "finished" });
   });
 
-  it("refuse a property whose normal form overflows", async () => {
+  it("refuse a property whose normal form overflows", { tags: "nightly" }, async () => {
     // TLC first counts to 2^32, which needs the JVM's optimizing compiler.
     expect(
       await check(LARGE_PROPERTY, "SPECIFICATION Spec PROPERTY Live", patched(), { isShortRun: false }),

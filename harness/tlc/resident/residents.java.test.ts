@@ -99,7 +99,7 @@ describe.skipIf(
 )("a resident JVM", () => {
   it(
     "prints the same output as plain TLC for every kind of outcome, regardless of earlier runs",
-    { timeout: 600_000 },
+    { tags: "slow", timeout: 600_000 },
     async () => {
       // These outputs were recorded with different options.
       const excluded = /^(?:Endless|Counter\.(?:ok|lasso|simulation))/;
@@ -137,21 +137,25 @@ describe.skipIf(
     }
   });
 
-  it("orders strings as plain TLC does, including strings that TLC uses internally", async () => {
-    const words = ["b", "queue", "a", "level", "+", "TRUE", "z", "UnnamedAction", "@", "exit"];
-    const specWith = (list: readonly string[]) =>
-      writePrintingSpec([
-        `C \\cup {${list.map((word) => `"${word}"`).join(", ")}}`,
-        "[zz |-> 1, pause |-> 2, aa |-> 3]",
-      ]);
-    const texts: string[] = [];
-    for (const spec of [specWith(words), specWith(words.toReversed())]) {
-      const { text } = await run(...spec);
-      expect(normalize(text)).toBe(normalize((await withPlainTlc(() => run(...spec))).text));
-      texts.push(normalize(text));
-    }
-    expect(texts[0]).not.toBe(texts[1]);
-  });
+  it(
+    "orders strings as plain TLC does, including strings that TLC uses internally",
+    { tags: "slow" },
+    async () => {
+      const words = ["b", "queue", "a", "level", "+", "TRUE", "z", "UnnamedAction", "@", "exit"];
+      const specWith = (list: readonly string[]) =>
+        writePrintingSpec([
+          `C \\cup {${list.map((word) => `"${word}"`).join(", ")}}`,
+          "[zz |-> 1, pause |-> 2, aa |-> 3]",
+        ]);
+      const texts: string[] = [];
+      for (const spec of [specWith(words), specWith(words.toReversed())]) {
+        const { text } = await run(...spec);
+        expect(normalize(text)).toBe(normalize((await withPlainTlc(() => run(...spec))).text));
+        texts.push(normalize(text));
+      }
+      expect(texts[0]).not.toBe(texts[1]);
+    },
+  );
 
   it("resets the registers and overrides of the previous run", async () => {
     const before = await leaveIdleJvm(() =>
@@ -164,7 +168,7 @@ describe.skipIf(
     expect(normalize(after.text)).toBe(normalize((await withPlainTlc(() => run(...spec))).text));
   });
 
-  it("runs SANY on valid and invalid specs, and remains usable", async () => {
+  it("runs SANY on valid and invalid specs, and remains usable", { tags: "slow" }, async () => {
     const parse = (name: string) =>
       exportXml({ toolchain: toolchain(), memoryMiB: 512, module: path.join(SPECS, name), runDir: root });
     const { pid } = await leaveIdleJvm();
@@ -175,11 +179,15 @@ describe.skipIf(
     expect(await runFixture("Counter.ok")).toMatchObject({ pid, status: 0, stderrTail: "" });
   });
 
-  it("is not used for a run that collects coverage or reads its own duration", async () => {
-    const { pid } = await leaveIdleJvm();
-    expect((await runFixture("Counter.ok", { coverage: true })).pid).not.toBe(pid);
-    expect((await run(...writePrintingSpec(['TLCGet("duration")']))).pid).not.toBe(pid);
-  });
+  it(
+    "is not used for a run that collects coverage or reads its own duration",
+    { tags: "nightly" },
+    async () => {
+      const { pid } = await leaveIdleJvm();
+      expect((await runFixture("Counter.ok", { coverage: true })).pid).not.toBe(pid);
+      expect((await run(...writePrintingSpec(['TLCGet("duration")']))).pid).not.toBe(pid);
+    },
+  );
 
   it.runIf(toolchainResult.ok && toolchainResult.value.jar.support.modules.includes("Json"))(
     "is not used for a spec that may read files by relative paths",
@@ -207,14 +215,18 @@ describe.skipIf(
     expect(classifyRun(await runFixture("Counter.livenessEvaluation")).kind).toBe("evaluation");
   });
 
-  it("exits after a timeout or a stack overflow, and the output up to that point is preserved", async () => {
-    const stopped = await runFixture("Endless.step", { timeoutSeconds: 1 });
-    const overflowed = await runFixture("Odd.recursion");
-    expect(stopped.ended).toBe("timeout");
-    expect(stopped.text).toContain('<<"step", 1000>>');
-    await expect.poll(() => [stopped.pid, overflowed.pid].some(isRunning)).toBe(false);
-    expect((await runFixture("Counter.ok")).status).toBe(0);
-  });
+  it(
+    "exits after a timeout or a stack overflow, and the output up to that point is preserved",
+    { tags: "slow" },
+    async () => {
+      const stopped = await runFixture("Endless.step", { timeoutSeconds: 1 });
+      const overflowed = await runFixture("Odd.recursion");
+      expect(stopped.ended).toBe("timeout");
+      expect(stopped.text).toContain('<<"step", 1000>>');
+      await expect.poll(() => [stopped.pid, overflowed.pid].some(isRunning)).toBe(false);
+      expect((await runFixture("Counter.ok")).status).toBe(0);
+    },
+  );
 
   it(
     "tries a run that is probably short, and leaves it to a new JVM if it lasts",
@@ -231,7 +243,7 @@ describe.skipIf(
     },
   );
 
-  it("is replaced if it is killed while idle", async () => {
+  it("is replaced if it is killed while idle", { tags: "slow" }, async () => {
     const { pid } = await leaveIdleJvm();
     process.kill(pid, "SIGKILL");
     // The process can still be signaled until Node has reaped it.

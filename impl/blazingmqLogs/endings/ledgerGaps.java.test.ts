@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { runConformance } from "../../systems/fixtures/conformance.ts";
 import { writeScript } from "../fixtures/checkScripts.ts";

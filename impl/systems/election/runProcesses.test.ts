@@ -57,7 +57,7 @@ const termOf = ({ state }: LogEvent): number =>
   (state as { readonly currentTerm: { readonly "#at": [[string, number]] } }).currentTerm["#at"][0][1];
 
 describe("three processes", () => {
-  test("elect a leader and write one trace each", { timeout: 40_000 }, async () => {
+  test("elect a leader and write one trace each", { tags: "slow", timeout: 40_000 }, async () => {
     const { actions, traces } = await record(random);
     expect(actions.filter((action) => action === "Start")).toHaveLength(3);
     expect(actions.filter((action) => action === "ApplyNodeAvailable")).toHaveLength(6);
@@ -67,7 +67,7 @@ describe("three processes", () => {
       expect(header).toMatchObject({ constants: { Server: { "#set": ["S1", "S2", "S3"] } } });
   });
 
-  test("can be killed, restarted, paused and sent commands", { timeout: 60_000 }, async () => {
+  test("can be killed, restarted, paused and sent commands", { tags: "slow", timeout: 60_000 }, async () => {
     const { actions, notes, traces } = await record(
       scenario(
         [

@@ -107,7 +107,7 @@ describe("advice after a divergence", () => {
     expect(text).toMatch(/with `silent: \["Roll", "Feed"\]`.*, all 6 events match\n.* real bug/);
   });
 
-  it("combines start with silent actions", async () => {
+  it("combines start with silent actions", { tags: "slow" }, async () => {
     const init = { action: "Init", state: { sheets: 40 } };
     const advice = await followAdvice(
       { "a.ndjson": stamps(3, 40) },
@@ -246,7 +246,7 @@ describe("advice after a divergence", () => {
 });
 
 describe("a pass of merged logs", () => {
-  it("mentions --every-order only if another order does not match", async () => {
+  it("mentions --every-order only if another order does not match", { tags: "slow" }, async () => {
     const keys = { merge: true };
     const independent = { "a.ndjson": [{ action: "Roll" }], "b.ndjson": [{ action: "Feed" }] };
     expect((await checkLogs(independent, { keys })).text).not.toContain("--every-order");

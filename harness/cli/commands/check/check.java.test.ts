@@ -103,7 +103,7 @@ describe("the command that a report prints for more details", () => {
   it.each([
     ["a directory", ["it's wrong"], "it's wrong: 10 of 12"],
     ["several files", logs, `${logs.at(-1)}: 10 of 12`],
-  ])("explains the same run, given %s", async (_, paths, expectedText) => {
+  ])("explains the same run, given %s", { tags: "slow" }, async (_, paths, expectedText) => {
     cpSync(jobsDir, root, { recursive: true });
     cpSync(path.join(jobsDir, "wrong"), path.join(root, "it's wrong"), { recursive: true });
     const config = path.join(root, "conformance.config.mjs");

@@ -87,7 +87,7 @@ describe("tla-conformance check on log files", () => {
     },
   );
 
-  it("merges a rotated log in the `run` command too", async () => {
+  it("merges a rotated log in the `run` command too", { tags: "slow" }, async () => {
     const options = createProject({ "a.log.1": "c1\n", "a.log": "c2\n" }, 'traces: ["a.log*"], merge: true');
     const { json } = await runCommand(options, context);
     expect(json).toMatchObject({ targets: [{ check: { traces: [{ verdict: "diverges" }] } }] });

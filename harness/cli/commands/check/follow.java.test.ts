@@ -12,6 +12,7 @@ const LOGS_DIR = packageFile("docs", "example", "brokers");
 
 test.each(["a directory", "a glob pattern"])(
   "check --follow reports the timeline of a cluster's growing logs, given as %s",
+  { tags: "nightly", timeout: 180_000 },
   async (pathKind) => {
     const directory = mkdtempSync(path.join(os.tmpdir(), "follow-"));
     const logs = readdirSync(LOGS_DIR).map((name) => ({
@@ -44,7 +45,6 @@ test.each(["a directory", "a glob pattern"])(
       rmSync(directory, { recursive: true, force: true });
     }
   },
-  180_000,
 );
 
 test("check --follow gives each run of a log its own state", () =>

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
+import { quickSample } from "../../../../traces/fixtures/nightly.ts";
 import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
 import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../../common/files.ts";
@@ -35,7 +36,7 @@ const DRIVERS = [
   ["promises in JavaScript", path.join(FIXTURES, "stock.ts")],
 ] as const;
 
-describe.each(DRIVERS)("replay --parallel, %s", (_, driver) => {
+describe.each(quickSample(DRIVERS))("replay --parallel, %s", (_, driver) => {
   const options = { ...FILES, driver, parallel: true };
   beforeEach(({ skip }) => skip(driver.startsWith("python3") && !hasPython));
 
@@ -54,11 +55,15 @@ describe.each(DRIVERS)("replay --parallel, %s", (_, driver) => {
     expect((rerun.json as ParallelReport).failures[0]?.path).toEqual(lostUpdate?.path);
   });
 
-  it("finds no divergence with the lock, and limits the verdict to the runs tested", async () => {
-    const result = await runReplay(true, { ...options, timeout: "3" });
-    expect(result.text).toMatch(/^conforms in the runs tested: no divergence in \d+ runs; \d+ groups/);
-    expect(result.exitCode).toBe(0);
-  });
+  it(
+    "finds no divergence with the lock, and limits the verdict to the runs tested",
+    { tags: "slow" },
+    async () => {
+      const result = await runReplay(true, { ...options, timeout: "3" });
+      expect(result.text).toMatch(/^conforms in the runs tested: no divergence in \d+ runs; \d+ groups/);
+      expect(result.exitCode).toBe(0);
+    },
+  );
 
   it("gives the right verdict for many seeds", { tags: "nightly", timeout: 600_000 }, async () => {
     const exitCodes = { unlocked: [] as number[], locked: [] as number[] };

@@ -69,8 +69,9 @@ export default {
 };
 
 describe("replay --simulate with ranges that cannot be listed", () => {
-  test("finds a truncation to 64 bits, and saves the smallest amount", () =>
-    expectSmallestFailure("Wallet.tla", "truncates", 2n ** 64n));
+  test("finds a truncation to 64 bits, and saves the smallest amount", { tags: "slow" }, () =>
+    expectSmallestFailure("Wallet.tla", "truncates", 2n ** 64n),
+  );
 
   test.each([
     ["Wallet.tla", "rounds", 2n ** 53n + 1n],

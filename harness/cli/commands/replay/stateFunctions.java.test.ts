@@ -96,15 +96,23 @@ const createProject = (state: string, kind: keyof typeof DRIVERS = "stateful", c
 };
 
 describe("a driver that reports state functions", () => {
-  test("conforms with every form, and they cover the variables that they read", async () => {
-    const { json } = await createProject(ALL_FORMS).run();
-    expect(json).toMatchObject({ verdict: "conforms", warnings: [] });
-  });
+  test(
+    "conforms with every form, and they cover the variables that they read",
+    { tags: "slow" },
+    async () => {
+      const { json } = await createProject(ALL_FORMS).run();
+      expect(json).toMatchObject({ verdict: "conforms", warnings: [] });
+    },
+  );
 
-  test("conforms although a function has no value in states in which it is not reported", async () => {
-    const state = `{ isOpen: true, Front: { "#at": lanes.a.length > 0 ? [["a", lanes.a[0]]] : [] } }`;
-    expect((await createProject(state).run()).exitCode).toBe(0);
-  });
+  test(
+    "conforms although a function has no value in states in which it is not reported",
+    { tags: "slow" },
+    async () => {
+      const state = `{ isOpen: true, Front: { "#at": lanes.a.length > 0 ? [["a", lanes.a[0]]] : [] } }`;
+      expect((await createProject(state).run()).exitCode).toBe(0);
+    },
+  );
 
   test(
     "conforms although an evaluation never ends in states in which it is not reported",

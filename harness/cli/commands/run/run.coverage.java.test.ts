@@ -104,7 +104,7 @@ describe("what run compares with the code", () => {
     expect(status).toBe(0);
   });
 
-  it("stops at a failing simulation with --bail, and keeps its exit code", async () => {
+  it("stops at a failing simulation with --bail, and keeps its exit code", { tags: "slow" }, async () => {
     const projects = [
       { name: "buggy", ...TANK, models: LARGE, traces: ["missing.ndjson"], mustReach: ["Fill"] },
       { name: "later", ...TANK, driver: undefined, models: {}, record: "node -e 0" },

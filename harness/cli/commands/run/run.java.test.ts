@@ -3,6 +3,7 @@ import path from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
+import { quickSample } from "../../../../traces/fixtures/nightly.ts";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../common/files.ts";
 import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
@@ -117,59 +118,63 @@ describe("run in a user's project", () => {
     expect(comparable(merged)).toEqual(comparable(unsharded));
   });
 
-  it("prints each warning under its system, and names the system in every progress line", async () => {
-    const system = { spec: "Lamp.tla", cfg: "Lamp.cfg", traces: ["press.ndjson"] };
-    const acknowledge = [{ code: "VAC002", about: ["presses"], reason: "Only the spec counts." }];
-    const config = {
-      projects: [
-        { name: "plain", ...system },
-        { name: "long", ...system, slow: true },
-        { name: "reviewed", description: "The same lamp", ...system, acknowledge },
-      ],
-    };
-    const directory = project("warnings", {
-      "conformance.config.ts": `export default ${JSON.stringify(config)};`,
-      "press.ndjson":
-        '{"format":"tla-trace","version":1,"spec":"Lamp"}\n{"seq":1,"action":"Press","state":{"on":true}}\n',
-    });
-    // A cached verdict has no progress line.
-    const { stderr } = await conformance(
-      directory,
-      "run",
-      "--verbose",
-      "--no-cache",
-      "--reporter",
-      "html=run.html",
-    );
-    const [, pageIndex = ""] =
-      /id="part0">([^<]*)/.exec(readFileSync(path.join(directory, "run.html"), "utf8")) ?? [];
-    expect(JSON.parse(inflateRawSync(Buffer.from(pageIndex, "base64")).toString())).toMatchObject({
-      systems: [{ name: "reviewed", description: "The same lamp" }],
-    });
-    const { stdout, stderr: steps } = await conformance(directory);
-    expect(stderr.match(/(?<=\] )\w+: .*(?= \(step \d of 4\)$)/gm)?.toSorted()).toEqual([
-      "plain: model checking",
-      "plain: trace validation",
-      "reviewed: model checking",
-      "reviewed: trace validation",
-    ]);
-    expect(steps).toMatch(/plain: started\n[^]*reviewed: started\n/);
-    expect(stdout).toContain("not run without --all: long");
-    const [plain, reviewed] = stdout.split(/^reviewed:$/m);
-    expect(plain).toMatch(/^plain:[^]*\n {2}warning VAC002: .*presses/);
-    expect(reviewed).toMatch(/\n {2}warning VAC003: [^]*1 acknowledged warning$/m);
-    expect(
-      stderr
-        .trim()
-        .split("\n")
-        .filter((line) => !/\] (plain|reviewed): /.test(line)),
-    ).toEqual([]);
-    // Mutated traces diverge by design, so they must not show up as failures or in the count of traces.
-    expect(stderr).not.toContain("does not match");
-    expect(stderr.match(/validated \d+ of \d+/g)).toEqual(["validated 1 of 1", "validated 1 of 1"]);
-  });
+  it(
+    "prints each warning under its system, and names the system in every progress line",
+    { tags: "slow" },
+    async () => {
+      const system = { spec: "Lamp.tla", cfg: "Lamp.cfg", traces: ["press.ndjson"] };
+      const acknowledge = [{ code: "VAC002", about: ["presses"], reason: "Only the spec counts." }];
+      const config = {
+        projects: [
+          { name: "plain", ...system },
+          { name: "long", ...system, slow: true },
+          { name: "reviewed", description: "The same lamp", ...system, acknowledge },
+        ],
+      };
+      const directory = project("warnings", {
+        "conformance.config.ts": `export default ${JSON.stringify(config)};`,
+        "press.ndjson":
+          '{"format":"tla-trace","version":1,"spec":"Lamp"}\n{"seq":1,"action":"Press","state":{"on":true}}\n',
+      });
+      // A cached verdict has no progress line.
+      const { stderr } = await conformance(
+        directory,
+        "run",
+        "--verbose",
+        "--no-cache",
+        "--reporter",
+        "html=run.html",
+      );
+      const [, pageIndex = ""] =
+        /id="part0">([^<]*)/.exec(readFileSync(path.join(directory, "run.html"), "utf8")) ?? [];
+      expect(JSON.parse(inflateRawSync(Buffer.from(pageIndex, "base64")).toString())).toMatchObject({
+        systems: [{ name: "reviewed", description: "The same lamp" }],
+      });
+      const { stdout, stderr: steps } = await conformance(directory);
+      expect(stderr.match(/(?<=\] )\w+: .*(?= \(step \d of 4\)$)/gm)?.toSorted()).toEqual([
+        "plain: model checking",
+        "plain: trace validation",
+        "reviewed: model checking",
+        "reviewed: trace validation",
+      ]);
+      expect(steps).toMatch(/plain: started\n[^]*reviewed: started\n/);
+      expect(stdout).toContain("not run without --all: long");
+      const [plain, reviewed] = stdout.split(/^reviewed:$/m);
+      expect(plain).toMatch(/^plain:[^]*\n {2}warning VAC002: .*presses/);
+      expect(reviewed).toMatch(/\n {2}warning VAC003: [^]*1 acknowledged warning$/m);
+      expect(
+        stderr
+          .trim()
+          .split("\n")
+          .filter((line) => !/\] (plain|reviewed): /.test(line)),
+      ).toEqual([]);
+      // Mutated traces diverge by design, so they must not show up as failures or in the count of traces.
+      expect(stderr).not.toContain("does not match");
+      expect(stderr.match(/validated \d+ of \d+/g)).toEqual(["validated 1 of 1", "validated 1 of 1"]);
+    },
+  );
 
-  it("reports a driver that throws, and still validates the traces", async () => {
+  it("reports a driver that throws, and still validates the traces", { tags: "slow" }, async () => {
     const throwing = DRIVER.replace(
       "project: (lamp) => ({ ...lamp })",
       "project: () => { throw new Error('no lamp'); }",
@@ -208,20 +213,24 @@ describe("run in a user's project", () => {
     ]);
   });
 
-  it("starts with the technique that last killed a mutant, but kills it again in every run", async () => {
-    const blind = DRIVER.replace("press(lamp, mutant)", "press(lamp)");
-    const killerOf = async (changes: Readonly<Record<string, string>>) => {
-      const { targets } = report(await inOwnProcess(project("again", changes), "--json"));
-      return targets[0]?.selfTest.mutants?.[0]?.caughtBy;
-    };
-    const unrecorded = {
-      "conformance.config.ts": CONFIG.replace(" MORE", "").replace("lamp, mutant", "lamp"),
-    };
-    expect(await killerOf({ "driver.mjs": blind })).toBe("trace");
-    expect(await killerOf({})).toBe("trace");
-    expect(await killerOf({ "driver.mjs": blind, ...unrecorded })).toBe(null);
-    expect(await killerOf(unrecorded)).toBe("replay");
-  });
+  it(
+    "starts with the technique that last killed a mutant, but kills it again in every run",
+    { tags: "nightly" },
+    async () => {
+      const blind = DRIVER.replace("press(lamp, mutant)", "press(lamp)");
+      const killerOf = async (changes: Readonly<Record<string, string>>) => {
+        const { targets } = report(await inOwnProcess(project("again", changes), "--json"));
+        return targets[0]?.selfTest.mutants?.[0]?.caughtBy;
+      };
+      const unrecorded = {
+        "conformance.config.ts": CONFIG.replace(" MORE", "").replace("lamp, mutant", "lamp"),
+      };
+      expect(await killerOf({ "driver.mjs": blind })).toBe("trace");
+      expect(await killerOf({})).toBe("trace");
+      expect(await killerOf({ "driver.mjs": blind, ...unrecorded })).toBe(null);
+      expect(await killerOf(unrecorded)).toBe("replay");
+    },
+  );
 
   it(
     "mutates a prefix of a long trace, and gives a mutant the whole graph if traces miss it",
@@ -245,11 +254,12 @@ describe("run in a user's project", () => {
     },
   );
 
-  it("kills mutants that crash in a step, reports those that never start, and continues", async ({
-    skip,
-  }) => {
-    skip(!hasPython);
-    const program = `
+  it(
+    "kills mutants that crash in a step, reports those that never start, and continues",
+    { tags: "slow" },
+    async ({ skip }) => {
+      skip(!hasPython);
+      const program = `
 import os, tla
 BUG = os.environ.get("CONFORMANCE_MUTANT")
 if BUG == "dead": raise SystemExit(4)
@@ -266,52 +276,59 @@ class Lamp(tla.Driver):
         return {"on": self.on, "presses": self.presses}
 tla.drive(Lamp())
 `;
-    const bugs = { dead: "", dark: "", burns: "", stuck: "", harmless: "" };
-    const directory = project("crashing", { "lamp.py": program });
-    cpSync(packageFile("languages", "python", "tla.py"), path.join(directory, "tla.py"));
-    rmSync(path.join(directory, "conformance.config.ts"));
-    const driver = { command: ["python3", "lamp.py"] };
-    const config = JSON.stringify({ spec: "Lamp.tla", cfg: "Lamp.cfg", driver, mutants: bugs });
-    writeFileSync(path.join(directory, "conformance.config.json"), config);
-    const run = await conformance(directory, "--json");
-    const { errors, targets } = report(run);
-    expect(errors.map(({ message }) => message.split(":")[0])).toEqual([
-      "with mutant dead",
-      "with mutant dark",
-    ]);
-    expect(targets[0]?.selfTest.mutants?.map(({ name, caughtBy, where }) => [name, caughtBy, where])).toEqual(
-      [
+      const bugs = { dead: "", dark: "", burns: "", stuck: "", harmless: "" };
+      const directory = project("crashing", { "lamp.py": program });
+      cpSync(packageFile("languages", "python", "tla.py"), path.join(directory, "tla.py"));
+      rmSync(path.join(directory, "conformance.config.ts"));
+      const driver = { command: ["python3", "lamp.py"] };
+      const config = JSON.stringify({ spec: "Lamp.tla", cfg: "Lamp.cfg", driver, mutants: bugs });
+      writeFileSync(path.join(directory, "conformance.config.json"), config);
+      const run = await conformance(directory, "--json");
+      const { errors, targets } = report(run);
+      expect(errors.map(({ message }) => message.split(":")[0])).toEqual([
+        "with mutant dead",
+        "with mutant dark",
+      ]);
+      expect(
+        targets[0]?.selfTest.mutants?.map(({ name, caughtBy, where }) => [name, caughtBy, where]),
+      ).toEqual([
         ["burns", "replay", expect.stringMatching(/^Lamp: (Press|Cut)$/)],
         ["stuck", "replay", "Lamp: Press"],
         ["harmless", null, null],
-      ],
-    );
-    expect(run.status).toBe(65);
-  });
+      ]);
+      expect(run.status).toBe(65);
+    },
+  );
 
-  it("kills a mutant that crashes the recorder, unless no event was written or the baseline also crashes", async () => {
-    const killerOf = async (name: string, condition: string, lines = 2) => {
-      const crash = `if (${condition}) {
+  it(
+    "kills a mutant that crashes the recorder, unless no event was written or the baseline also crashes",
+    { tags: "slow" },
+    async () => {
+      const killerOf = async (name: string, condition: string, lines = 2) => {
+        const crash = `if (${condition}) {
         const begun = ['{"format":"tla-trace","version":1}', '{"action":"Press"}'].slice(0, ${lines});
         writeFileSync(folder + "/begun.ndjson", begun.join("\\n"));
         throw new Error("burnt out");
       }
       const lines`;
-      const config = CONFIG.replace(" MORE", "")
-        .replace('driver: "driver.mjs",', "")
-        .replace("const lines", crash);
-      const run = await conformance(project(name, { "conformance.config.ts": config }), "--json");
-      return [run.status, report(run).targets[0]?.selfTest.mutants?.[0]?.where ?? null];
-    };
-    expect(await killerOf("crashes", "mutant")).toEqual([0, expect.stringContaining("burnt out")]);
-    expect(await killerOf("unknown", "mutant", 1)).toEqual([65, null]);
-    expect(await killerOf("always", "true")).toEqual([65, null]);
-  });
+        const config = CONFIG.replace(" MORE", "")
+          .replace('driver: "driver.mjs",', "")
+          .replace("const lines", crash);
+        const run = await conformance(project(name, { "conformance.config.ts": config }), "--json");
+        return [run.status, report(run).targets[0]?.selfTest.mutants?.[0]?.where ?? null];
+      };
+      expect(await killerOf("crashes", "mutant")).toEqual([0, expect.stringContaining("burnt out")]);
+      expect(await killerOf("unknown", "mutant", 1)).toEqual([65, null]);
+      expect(await killerOf("always", "true")).toEqual([65, null]);
+    },
+  );
 
-  it.each([
-    ["before the replay", 'if (!mutant) process.kill(process.pid, "SIGTERM");'],
-    ["among the mutants", 'if (mutant) process.kill(process.pid, "SIGINT");'],
-  ])("is inconclusive after a signal %s", async (name, signal) => {
+  it.each(
+    quickSample([
+      ["before the replay", 'if (!mutant) process.kill(process.pid, "SIGTERM");'],
+      ["among the mutants", 'if (mutant) process.kill(process.pid, "SIGINT");'],
+    ]),
+  )("is inconclusive after a signal %s", async (name, signal) => {
     const directory = project(name, {
       "conformance.config.ts": CONFIG.replace(" MORE", "").replace("  record,", ""),
       "driver.mjs": DRIVER.replace(

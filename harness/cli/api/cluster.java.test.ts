@@ -71,6 +71,25 @@ describe.skipIf(!hasProc)("cluster()", { timeout: 180_000 }, () => {
       ).toHaveLength(2);
     }));
 
+  test("systems that each have a converter validate the logs of the same runs", () =>
+    withTempDir(async (directory) => {
+      writeFileSync(
+        path.join(directory, "two.config.ts"),
+        `import config from "./conformance.config.ts";
+         const [servers] = config.projects;
+         export default { projects: [servers, { ...servers, name: "again" }] };`,
+      );
+      const options = `nodes: ["a"], ports: [], operation: undefined, ready: undefined, schedules: { calm: "run 500" },
+        command: () => ["sh", "-c", "echo became primary; exec sleep 300"]`;
+      const args = ["--config", "two.config.ts", "--no-mutation", "--json"];
+      const result = await start(directory, options, "run", ...args);
+      expect(verdictsOf(result)).toEqual([["conforms"], ["conforms"]]);
+      const files = readdirSync(path.join(directory, "runs"), { recursive: true, encoding: "utf8" });
+      expect(
+        files.filter((file) => file.endsWith("schedule.scenario") && !file.startsWith("latest")),
+      ).toHaveLength(1);
+    }));
+
   test("logs in subdirectories are one run, also after they are copied", { tags: "nightly" }, () =>
     withTempDir(async (directory) => {
       const script = "cd $CONFORMANCE_FOLDER; mkdir $0; echo became primary >$0/server.log; exec sleep 300";

@@ -19,6 +19,7 @@ import { findDrift, hasLinks } from "../drift.ts";
 import { Bail } from "./bail.ts";
 import { findOutdatedGraphs } from "./outdatedGraphs.ts";
 import { findOutdatedTypes } from "./outdatedTypes.ts";
+import { clusterOptionsOf } from "./recordRuns.ts";
 import { RunProgress } from "./runProgress.ts";
 import { runProject } from "./runProject.ts";
 import { createSchedule, runBoth } from "./schedule.ts";
@@ -45,7 +46,7 @@ const runProjects = defineCommand("run", async (options: RunOptions, context: Co
   const blobRequest = await prepareBlob("run", [], asFlags(options));
   const selected = await selectProjects(options);
   const included = withoutSlowProjects(selected, options);
-  const projects = await Promise.all(included.map((project) => claimFunctions(project, options)));
+  const projects = await claimProjects(included, options);
   const bail = new Bail(options.bail === true, projects, context.signal);
   const schedule = createSchedule(await openSession("run", options, context), projects.length, options);
   const { session } = schedule;
@@ -183,3 +184,19 @@ const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verd
   ...listCheckOutcomes(report, isShard).flatMap(({ verdict }) => verdict ?? []),
   ...(report.stopped === true ? (["inconclusive"] as const) : []),
 ];
+
+/**
+ * Gives each system its own functions for logs. Every execution of the config file creates another `cluster()`, so
+ * systems that share a cluster keep the recorders of the first execution, which give them the same runs.
+ */
+const claimProjects = (projects: readonly Project[], options: CommonOptions): Promise<readonly Project[]> =>
+  Promise.all(
+    projects.map(async (project) => {
+      const claimed = await claimFunctions(project, options);
+      const cluster = clusterOptionsOf(project);
+      const isShared =
+        cluster !== undefined &&
+        projects.some((other) => other !== project && clusterOptionsOf(other) === cluster);
+      return isShared ? { ...claimed, record: project.record } : claimed;
+    }),
+  );

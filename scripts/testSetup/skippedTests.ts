@@ -39,6 +39,10 @@ const nightlyReasons = (): readonly string[] => [
     "tests of the CommunityModules' jar, which need COMMUNITY_JAR",
   ),
   ...unless(Boolean(process.env["BROKER_LOGS"]), "tests of real BlazingMQ logs, which need BROKER_LOGS"),
+  ...unless(
+    Boolean(process.env["RAFT_LOGS"]) && Boolean(process.env["RAFT_SPEC"]),
+    "tests of the logs of hashicorp/raft, which need RAFT_LOGS and RAFT_SPEC",
+  ),
   ...unless(Boolean(process.env["WINDOWS_RUNTIMES"]), "tests under Wine, which `.ci/run windows` sets up"),
   ...unless(ZOOKEEPER_DIR !== "", "tests against ZooKeeper's spec, which need a checkout in ZOOKEEPER_DIR"),
   ...unless(hasZooKeeperServer, "tests against ZooKeeper's spec, which need Debian's package zookeeper"),

@@ -153,7 +153,7 @@ const findStepBack = ({ stepBack }: TimeStats, { deadline = Infinity }: TimeSett
       }
     : undefined;
 
-/** Seconds since the start of a run look like milliseconds. Short runs are also normal, so this is only advice. */
+/** Seconds since the start of a run look like milliseconds. If the times are dates, the caller makes this a hint. */
 const warnShortRuns = (spans: readonly number[], { deadline }: TimeSettings): readonly Problem[] => {
   const longest = spans.reduce((left, right) => Math.max(left, right), -Infinity);
   if (deadline === undefined || spans.length === 0 || longest > deadline) return [];

@@ -1,4 +1,3 @@
-// @module-tag nightly
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -40,7 +39,7 @@ const isLinearizable = (pending: readonly Operation[], keepsThreads: boolean, va
 
 const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
-test(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, () =>
+test(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, { tags: "nightly" }, () =>
   withTempDir(async (directory) => {
     const random = createRandom(seed);
     const histories = Array.from({ length: 600 }, () => generateHistory(random));
@@ -67,7 +66,8 @@ test(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, () 
     });
     expect(found).toEqual(expected);
     expect(decide(result).warnings.map(({ code }) => code)).toContain("VAC017");
-  }));
+  }),
+);
 
 test("a pass that moves a step without a time past its node's operation is doubted", () =>
   withTempDir(async (directory) => {

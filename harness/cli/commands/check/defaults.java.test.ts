@@ -37,6 +37,14 @@ test("a step with a final assertion is not a list of steps", async () => {
   expect(results).toEqual(["conforms", "diverges"]);
 });
 
+test.each([
+  ["", "?"],
+  ['silent: ["Out"]', null],
+])("a proposed row that names an action without a row, with {%s}", async (keys, action) => {
+  const checked = check(`patterns: { "in {a}": "In" }, ${keys}`, { "a.log": "in 1\ntimed out\n" });
+  await expect(checked).rejects.toThrow(`"timed out": ${JSON.stringify(action)}`);
+});
+
 describe("the fairness of the SPECIFICATION", () => {
   const withFairness = (fairness: string): Files => ({
     "Till.tla": SPEC.replace("====", `Spec == Init /\\ [][Next]_cash /\\ ${fairness}\n====`),

@@ -4,6 +4,7 @@ import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import type { FromLog } from "../../../traces/logs/logEvent.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import { readLogRuns, splitSettings, type TestSettings } from "../fixtures/testSpec.ts";
+import { checkLogClocks } from "./logClocks.ts";
 
 const step = (fields = {}) => ({ action: "Step", ...fields });
 
@@ -40,4 +41,18 @@ test.for(CASES)("%s: refused is %s", async ([, isRefused, declared, ...logs]) =>
   const spec = { ...EMPTY_SPEC, model, ...splitSettings({ fromLog, ...declared }) };
   const { problems } = await readLogRuns([{ files }], spec);
   expect(problems.map(({ code }) => code)).toEqual(isRefused ? ["CFG134"] : []);
+});
+
+test.for([
+  ["tla-conformance/record", []],
+  ["another program", ["CFG134"]],
+] as const)("a system with a converter has traces from %s, with the problems %j", ([name, codes]) => {
+  const header = { format: "tla-trace", version: 1, spec: "Net", producer: { name, version: "1" } } as const;
+  const traces = ["a", "b"].map((file) => ({
+    file,
+    header,
+    events: [{ line: 2, event: { seq: 1, action: "Step" } }],
+  }));
+  const problems = checkLogClocks(traces, { ...EMPTY_SPEC.declarations, conversion: "fromLog" });
+  expect(problems.map(({ code }) => code)).toEqual(codes);
 });

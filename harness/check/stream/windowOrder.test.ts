@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
-import { StepNames, OrderSummary, RecordSummary } from "./windowOrder.ts";
+import { addRecent, StepNames, OrderSummary, RecordSummary } from "./windowOrder.ts";
 
 type Fields = Omit<TraceEvent, "seq">;
 
@@ -87,4 +87,10 @@ test("a forgotten step name never counts as new, but a higher number does", () =
   const isNew = (name: string): boolean => !names.has(name) && !names.mayHaveForgotten(name);
   expect(names.has("10")).toBe(false);
   expect(["8", "9", "10", "11", "12", "13", "100"].filter(isNew)).toEqual(["13", "100"]);
+});
+
+test("a log keeps its latest 100,000 ids", () => {
+  const ids = new Set<number>();
+  addRecent(ids, Array.from({ length: 100_002 }).keys());
+  expect([ids.size, ids.has(1), ids.has(2)]).toEqual([100_000, false, true]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { anyOf, collectionOf, recordOf, ValueClass } from "./valueClass.ts";
+import { anyOf, areUnrelated, collectionOf, recordOf, ValueClass } from "./valueClass.ts";
 
 test("unifies a message that can contain messages", () => {
   const message = recordOf([["term", new ValueClass(1)]]);
@@ -8,4 +8,11 @@ test("unifies a message that can contain messages", () => {
   const joined = anyOf(other, message);
   expect(joined.field("certificate").item().root).toBe(joined.root);
   expect(joined.field("term").facts.literals).toEqual(new Set([1, 2]));
+});
+
+test("a class with a use that is not understood may hold anything", () => {
+  const at = { module: "Spec", line: 1, column: 1, endLine: 1, endColumn: 1 };
+  const [number, name] = [new ValueClass(1), new ValueClass("a")];
+  expect(areUnrelated(number, name)).toBe(true);
+  expect(areUnrelated(number.use("other", at), name)).toBe(false);
 });

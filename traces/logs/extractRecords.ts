@@ -44,12 +44,12 @@ const KEPT: ReturnedEvent = { action: "kept" };
 /** Passes the logs of a run through `fromLog`, for `fromRun`, and counts their records once it has returned. */
 export class RecordExtractor {
   readonly ledger: RecordLedger;
-  /** By `file:line`, the facts of the records that `fromLog` has kept, and their text if it has long numbers. */
+  /** By `lineKey`, the facts of the records that `fromLog` has kept, and their text if it has long numbers. */
   readonly facts = new Map<
     string,
     RecordFacts & { readonly text: string | undefined; readonly startsWithJson: boolean | undefined }
   >();
-  /** By `file:line`, the times of the records that share a line. An event cites only the line. */
+  /** By `lineKey`, the times of the records that share a line. An event cites only the line. */
   readonly sharedLines = new Map<string, PrintedTime[]>();
   readonly #partClock = new PartClock();
   #repeats = new RepeatFinder();
@@ -250,7 +250,7 @@ const gapAt = (place: LogLine, reason = ""): LocatedGap => ({
   skipped: 0,
 });
 
-const lineKey = ({ file, line }: LogLine): string => `${file}:${line}`;
+export const lineKey = ({ file, line }: LogLine): string => `${file}:${line}`;
 
 const unitsOf = ({ value: record, events, results }: Extraction): readonly Unit[] =>
   results === undefined ? [{ record, events }] : splitBatch(record, results);

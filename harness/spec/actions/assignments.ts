@@ -43,6 +43,7 @@ export const findAssignments = (
     occurrencesOf(action ?? undefined, spec.shape).map(({ definition }) => definition.body),
   );
   const skipped = branches.length === 0 ? new Set<string>() : untakenArms(branches, spec);
+  const fields = differingFields(differences);
   return variablesOfPaths(differences.map(({ path }) => path)).flatMap((variable) => {
     const search = { variable, isInitial: action === null, skipped, spec };
     const scope = emptyScope(factsOf(spec));
@@ -53,7 +54,7 @@ export const findAssignments = (
           ? inConjuncts(spec.behaviour.initConjuncts.map(toTerm), search)
           : [...bodies].flatMap((body) => inFormula(toTerm(body), search));
       const keys = new Set(all.map((found) => JSON.stringify([found?.at, found?.calls])));
-      return keys.size === 1 && all[0] ? withOrigins(all[0], differences, search) : [];
+      return keys.size === 1 && all[0] ? withOrigins(all[0], fields, search) : [];
     } catch (error) {
       if (error instanceof AnalysisError) return [];
       throw error;
@@ -80,12 +81,12 @@ export const mayChange = (action: string | undefined, variable: string, spec: Lo
 
 const withOrigins = (
   { value, ...assignment }: Found,
-  differences: readonly DifferingLeaf[],
+  fields: ReadonlySet<string>,
   search: Search,
 ): Assignment => {
   // A translation computes values with operators that the author has not written.
   if (value === undefined || search.spec.modules.notation !== undefined) return assignment;
-  const origins = distinctItems(findValueOrigins(value, differingFields(differences)), ({ node }) => node)
+  const origins = distinctItems(findValueOrigins(value, fields), ({ node }) => node)
     .slice(0, MAX_ORIGINS)
     .map(({ node, ...origin }) => ({ ...origin, at: positionOf(node, search) }));
   return origins.length === 0 ? assignment : { ...assignment, origins };

@@ -9,7 +9,7 @@ import { allOf, failure, success, type Problem, type Result } from "../../proble
 import { callUserFunction } from "./callUserFunction.ts";
 import { runExclusively } from "./deferredResults.ts";
 import { checkEvent } from "./eventFields.ts";
-import { converterProblem, RecordExtractor } from "../extractRecords.ts";
+import { converterProblem, lineKey, RecordExtractor } from "../extractRecords.ts";
 import { normalizeEvent } from "./fromLog.ts";
 import { createConflictReporter, REPORTED_LOSS, type LogEntry } from "../logEntry.ts";
 import type { FromRun, LogLine, TimelineEntry } from "../logEvent.ts";
@@ -77,7 +77,7 @@ export const readRunLogs = async (
     });
   const { ledger, facts } = extractor;
   for (const event of events.map(normalizeEvent)) {
-    const { startsWithJson } = facts.get(`${event.file}:${event.line}`) ?? {};
+    const { startsWithJson } = facts.get(lineKey(event)) ?? {};
     ledger.checkUndefined(event, ledger.placeOf(event, [event]), startsWithJson);
   }
   ledger.end();
@@ -130,10 +130,13 @@ const toEntries = (
   for (const [index, { file, line: logLine, also, ...event }] of events.map(normalizeEvent).entries()) {
     // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
     const line = (logLine as number | undefined) ?? index + 1;
-    const { text, log, isRepeat, printed: ofLine } = facts.get(`${file}:${logLine}`) ?? {};
-    const shared = timesByLine.get(`${file}:${logLine}`);
+    const key = lineKey({ file, line: logLine });
+    const { text, log, isRepeat, printed: ofLine } = facts.get(key) ?? {};
+    const shared = timesByLine.get(key);
     const printed = shared ? shared.byTime.get(event.at) : ofLine;
-    const cuts = [logLine, ...(also ?? [])].flatMap((cited) => facts.get(`${file}:${cited}`)?.isCut ?? []);
+    const cuts = [logLine, ...(also ?? [])].flatMap(
+      (cited) => facts.get(lineKey({ file, line: cited }))?.isCut ?? [],
+    );
     const isCut = cuts.includes(true) || cuts[0];
     const checked = checkEvent(event, { callback: "fromRun", file, line, text });
     if (!checked.ok) return checked;

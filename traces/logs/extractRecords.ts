@@ -47,7 +47,7 @@ export class RecordExtractor {
   /** By `lineKey`, the facts of the records that `fromLog` has kept, and their text if it has long numbers. */
   readonly facts = new Map<
     string,
-    RecordFacts & { readonly text: string | undefined; readonly startsWithJson: boolean | undefined }
+    RecordFacts & { readonly text: string | undefined; readonly isText: boolean }
   >();
   /** By `lineKey`, the times of the records that share a line. An event cites only the line. */
   readonly sharedLines = new Map<string, PrintedTime[]>();
@@ -230,7 +230,7 @@ export class RecordExtractor {
         printed,
         isCut,
         isRepeat,
-        startsWithJson: record.startsWithJson,
+        isText: typeof record.value === "string",
         text: longNumerals(text).length > 0 ? (earlierText ?? "") + text : earlierText,
       });
   }

@@ -427,7 +427,7 @@ export class LogReader {
       for (const event of checkedEvents) {
         // A batch may have the events of several runs.
         run = event.run?.toString() ?? run;
-        this.#ledger.checkUndefined(event, { file, line, run }, record.startsWithJson);
+        this.#ledger.checkUndefined(event, { file, line, run }, typeof record.value === "string");
       }
     if (this.#options.fromLog.lateEvents !== true && checkedEvents.some(({ late }) => late !== undefined))
       this.#ledger.warn(UNDECLARED_LATE, place);

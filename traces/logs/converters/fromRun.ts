@@ -76,10 +76,8 @@ export const readRunLogs = async (
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
   const { ledger, facts } = extractor;
-  for (const event of events.map(normalizeEvent)) {
-    const { startsWithJson } = facts.get(lineKey(event)) ?? {};
-    ledger.checkUndefined(event, ledger.placeOf(event, [event]), startsWithJson);
-  }
+  for (const event of events.map(normalizeEvent))
+    ledger.checkUndefined(event, ledger.placeOf(event, [event]), facts.get(lineKey(event))?.isText);
   ledger.end();
   const undefinedValues = ledger.counter.takeProblems();
   if (undefinedValues.length > 0) return failure(...undefinedValues);

@@ -2,7 +2,6 @@ import { excerpt } from "../../format/jsonValue.ts";
 import type { Problem } from "../../problem.ts";
 import type { LogLine, ReturnedEvent } from "../logEvent.ts";
 import { fieldsOfPartial } from "../partialValues.ts";
-import { hasOnlyUndefinedValues } from "./eventFields.ts";
 
 /** Bounds the memory, if the names are ids. */
 const MAX_NAMES = 10_000;
@@ -21,13 +20,11 @@ type ActionUses = Readonly<Record<"args" | "state" | "before" | "fields" | "part
 export class UndefinedValues {
   readonly #byAction = new Map<unknown, ActionUses>();
 
-  /** Returns CFG102, at the event that lacks the value. `startsWithJson` describes the event's record. */
-  check(event: ReturnedEvent, place: LogLine, startsWithJson = false): Problem | undefined {
+  /** Returns CFG102, at the event that lacks the value. */
+  check(event: ReturnedEvent, place: LogLine): Problem | undefined {
     // The parts of a step, and the invocation and the response of an operation, complete each other.
     if (event.step !== undefined || (event.began === undefined) !== (event.ended === undefined))
       return undefined;
-    // A function for objects finds no field in such a line. If all lines are alike, no other event shows that.
-    if (startsWithJson && hasOnlyUndefinedValues(event)) return { ...UNPARSED_LINE, ...place };
     const uses = this.#byAction.get(event.action) ?? this.#addAction(event.action);
     if (uses === undefined) return undefined;
     const check: Check = { event, place, problem: undefined };
@@ -64,12 +61,18 @@ const noteSection = (check: Check, values: ReturnedEvent["args"], uses: Uses, pa
   for (const name in values) {
     const value = values[name];
     note(check, uses, name, value);
-    const fields = typeof value === "object" && value !== null ? fieldsOfPartial(value) : undefined;
-    if (Array.isArray(fields))
-      for (const field of fields)
-        if (Array.isArray(field) && typeof field[0] === "string")
-          note(check, partialUses, `${name}.${field[0]}`, field[1]);
+    if (typeof value === "object")
+      for (const [path, field] of namedFieldsOf(name, value)) note(check, partialUses, path, field);
   }
+};
+
+/** Returns the fields of a partial value, with paths such as `m.term`. */
+export const namedFieldsOf = (name: string, value: unknown): readonly (readonly [string, unknown])[] => {
+  const fields = typeof value === "object" && value !== null ? fieldsOfPartial(value) : undefined;
+  if (!Array.isArray(fields)) return [];
+  return fields.flatMap((field: unknown) =>
+    Array.isArray(field) && typeof field[0] === "string" ? [[`${name}.${field[0]}`, field[1]] as const] : [],
+  );
 };
 
 const note = (check: Check, uses: Uses, name: string, value: unknown): void => {
@@ -78,14 +81,6 @@ const note = (check: Check, uses: Uses, name: string, value: unknown): void => {
     if (uses.size < MAX_NAMES) uses.set(name, value !== undefined || check.place);
   } else if ((known === true) !== (value !== undefined))
     check.problem ??= describe(name, check.event, known === true ? check.place : known);
-};
-
-const UNPARSED_LINE: Problem = {
-  code: "CFG102",
-  message:
-    "all values of this event are undefined; text follows the JSON of this line, so fromLog receives a string",
-  repair:
-    'Read its fields with parseExactJson(line.slice(0, line.lastIndexOf("}") + 1)). If the event has no values, omit their keys.',
 };
 
 const describe = (name: string, { action }: ReturnedEvent, place: LogLine): Problem => ({

@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+import { UnreadLines } from "./unreadLines.ts";
+
+test.each([
+  [99, undefined],
+  [100, "CFG102"],
+])("a growing log with %i equal steps gets %s", (count, code) => {
+  const lines = new UnreadLines();
+  for (let line = 1; line <= count; line += 1)
+    lines.add({ action: "A", args: { x: undefined } }, { file: "a.log", line }, true);
+  expect(lines.findProblem(false)?.code).toBe(code);
+});

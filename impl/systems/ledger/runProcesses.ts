@@ -67,25 +67,28 @@ export const runProcesses = async (
  * Adds what a process cannot record: the queues that an operator has assigned since its header was written, and its own
  * end. With `Crash` as a silent action instead, a refutation would try it before every event.
  */
-const completeTraces = (directory: string, options: ProcessesOptions): void => {
+export const completeTraces = (
+  directory: string,
+  options: Pick<ProcessesOptions, "nodes" | "repaired">,
+): void => {
   const traces = readdirSync(directory).map((name) => {
     const file = path.join(directory, name);
     // The last line is either empty or was truncated when the process was killed, before any peer saw that step.
     const [header, ...steps] = readFileSync(file, "utf8").split("\n").slice(0, -1);
     return { file, header, steps, events: steps.map((step) => JSON.parse(step) as LogEvent) };
   });
-  const events = traces.flatMap((trace) => trace.events);
-  const { constants } = traceHeaders(options, events).ledger;
-  for (const {
-    file,
-    header,
-    steps,
-    events: [start],
-  } of traces) {
-    if (header === undefined || start === undefined) continue;
+  const { constants } = traceHeaders(
+    options,
+    traces.flatMap(({ events }) => events),
+  ).ledger;
+  for (const { file, header, steps, events } of traces) {
+    if (header === undefined) continue;
     const updatedHeader = JSON.stringify({ ...(JSON.parse(header) as object), constants });
     const seq = steps.length + 1;
-    const crash = JSON.stringify({ seq, node: start.node, nodeSeq: seq, action: "Crash", args: start.args });
-    writeFileSync(file, [updatedHeader, ...steps, crash, ""].join("\n"));
+    // A process may have ended before its first step.
+    const crash = events
+      .slice(0, 1)
+      .map(({ node, args }) => JSON.stringify({ seq, node, nodeSeq: seq, action: "Crash", args }));
+    writeFileSync(file, [updatedHeader, ...steps, ...crash, ""].join("\n"));
   }
 };

@@ -89,12 +89,21 @@ describe("rows", () => {
     expect((await propose([["seat reserved by bob"]], tableOf(rows))).rows).toMatchObject([{ action: "?" }]);
   });
 
-  test("a line with a word of an action that has no row is left to the user", async () => {
-    const lines = ["Switching to leader", "Sending out voteRequests", "Server is ready"];
+  test.each([
+    ["Switching to leader", "?"],
+    ["Sending out voteRequests", "?"],
+    ["vote for a as leader", "?"],
+    ['level=info msg="role changed" role=leader', "?"],
+    ['level=info msg="" op=become_leader', "?"],
+    ['{"msg":"role changed","role":"leader"}', "?"],
+    ['{"msg":"Server is ready","leader":false}', null],
+    ["Server is ready", null],
+  ])("if some actions have no row, %j gets one with %s", async (line, action) => {
+    const lines = [line];
     const declared = { ...splitSettings(tableOf(VOTE)), unmappedActions: ["BecomeLeader", "RequestVote"] };
     const files = writeFiles({ "a.log": `${lines.join("\n")}\n` });
     const { declarations } = await proposeDeclarations([files], declared, []);
-    expect(actionsAfter(declarations, VOTE, lines)).toEqual(["?", "?", null]);
+    expect(actionsAfter(declarations, VOTE, lines)).toEqual([action]);
   });
 
   test("a header without a message gets the empty row, which skips no other line", async () => {

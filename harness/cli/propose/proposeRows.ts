@@ -2,7 +2,13 @@
 import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 import { findPartialMatch } from "../../../traces/logs/patterns/hiddenSteps.ts";
 import { withoutUnchecked } from "../../../traces/logs/patterns/parsePattern.ts";
-import { MAX_TABLE_ROWS, OPEN_ACTION, type Rows } from "../../../traces/logs/patterns/patternTable.ts";
+import {
+  BLANK_ROW,
+  isBlank,
+  MAX_TABLE_ROWS,
+  OPEN_ACTION,
+  type Rows,
+} from "../../../traces/logs/patterns/patternTable.ts";
 import type { PatternRow, PatternTable } from "../../../traces/logs/patterns/patternTypes.ts";
 import { RecordCounter } from "../../../traces/logs/recordCounts.ts";
 import { createYielder } from "../../common/createYielder.ts";
@@ -90,13 +96,13 @@ class NewRows {
 
   /** Returns whether some row has passed the trial on the record. */
   add(record: unknown, place: string): boolean {
-    const { texts } = this.#table.messageOf(record);
-    const partial = findPartialMatch(this.#steps, texts);
+    const message = this.#table.messageOf(record);
+    const partial = findPartialMatch(this.#steps, message.texts);
     const candidates = partial
       ? extendedCandidates(partial, this.#evidence)
-      : texts[0] === ""
-        ? [{ pattern: "", action: null }]
-        : skipCandidates(texts[0] ?? "", this.#table, this.#evidence);
+      : isBlank(message)
+        ? [{ pattern: BLANK_ROW, action: null }]
+        : skipCandidates(record, this.#table, this.#evidence);
     for (const { pattern, action } of candidates) {
       const trial = this.#trials.get(pattern) ?? this.#createTrial({ pattern, action });
       const match = trial?.find(record)?.match;

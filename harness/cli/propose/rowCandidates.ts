@@ -1,8 +1,10 @@
 // Writes the rows that may describe a line, the best first. proposeRows.ts tries them before any is proposed.
+import { isObject } from "../../../traces/format/jsonValue.ts";
 import { findSimilarRow } from "../../../traces/logs/patterns/hiddenSteps.ts";
 import { isDenial, isOutcomeField, isOutcomeValue } from "../../../traces/logs/patterns/outcomeWords.ts";
 import { OPEN_ACTION } from "../../../traces/logs/patterns/patternTable.ts";
 import type { PartialMatch, PatternRow, PatternTable } from "../../../traces/logs/patterns/patternTypes.ts";
+import { fieldSourcesOf } from "../../../traces/logs/patterns/recordText.ts";
 import { valueAtEdge, type Evidence, type Side } from "./evidence.ts";
 import {
   isWord,
@@ -55,14 +57,22 @@ const mayBeResult = ({ text }: Token, previous: readonly Token[]): boolean => {
 
 /** Returns the rows for a line that no row matches. They are meant for the config file, so they have only its shape. */
 export const skipCandidates = (
-  line: string,
-  { rows, headers }: PatternTable,
+  record: unknown,
+  { rows, headers, messageOf }: PatternTable,
   evidence: Evidence,
 ): readonly Candidate[] => {
+  const { texts } = messageOf(record);
+  const line = texts.find((text) => text !== "") ?? "";
   const hasHeader = headers.some(({ match }) => match !== undefined);
   const message = messageIn(line, hasHeader) || line.trim();
   const tokens = shapeWithWord(tokensOf(message, evidence), evidence);
-  const action = mayBeStep(message, rows) || evidence.namesUnmappedAction(message) ? OPEN_ACTION : null;
+  const values = fieldSourcesOf(record, texts)
+    .filter(isObject)
+    .flatMap((fields) => Object.values(fields));
+  const isOpen = [message, ...values].some(
+    (text) => typeof text === "string" && evidence.namesUnmappedAction(text),
+  );
+  const action = isOpen || mayBeStep(message, rows) ? OPEN_ACTION : null;
   // A value may end elsewhere for a pattern than for the tokens, and a long message is not read to its end.
   const starred = patternParts(tokens)
     .join("")
@@ -132,6 +142,7 @@ export const extendedCandidates = (partial: PartialMatch, evidence: Evidence): r
     isNamePart(valueAtEdge(row, match, "after"), "after", tailGap ? tail[0] : undefined, evidence) ||
     [...head, ...tail].some(({ isOutcome }) => isOutcome) ||
     ALARM.test(match.text) ||
+    evidence.namesUnmappedAction(`${before} ${after}`) ||
     (`${before} ${after}`.match(/\p{Lu}?\p{Ll}+|\p{Lu}+/gu) ?? []).some(mayDeny);
   // A mark that ends a sentence is no part of the value before it, but the match includes it.
   const [mark = ""] = /[,;:.]$/.exec(match.text.slice(0, match.end)) ?? [];

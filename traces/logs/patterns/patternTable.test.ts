@@ -137,6 +137,19 @@ test("the first row wins, and only a star matches a record without a message", (
   expect(records.map((record) => table.find(record)?.index)).toEqual([0, 1, 2, 2, 2]);
 });
 
+test.each([
+  ["[INF] ", 0],
+  [{ log: "[INF] \n" }, 0],
+  ["[INF] tick", 1],
+  ['[INF] msg="" op=lead', 1],
+  ['level=info msg="" op=lead', 1],
+  [{ op: "lead" }, 1],
+  [{ msg: "", op: "lead" }, 1],
+])("the empty row skips only a header: %j takes row %i", (record, index) => {
+  const table = parsePatternTable({ "": null, "*": null }, "[INF]");
+  expect(typeof table === "string" ? table : table.find(record)?.index).toBe(index);
+});
+
 test.each(["", " ", "a {b", "a } b", "{a}{b}", "404", "{a=b}", "a {b=@file:c}", "a".repeat(2001)])(
   "refuses pattern %#",
   (pattern) => {

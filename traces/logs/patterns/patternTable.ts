@@ -2,7 +2,7 @@ import { jsonText } from "../../format/jsonValue.ts";
 import type { RecordDoubt } from "../converters/convertResult.ts";
 import { parseHeaders, splitHeader } from "./declaredHeader.ts";
 import { findPartialMatch, findSwallowedStep, unmatchedWordsProblem } from "./hiddenSteps.ts";
-import { compilePattern, compileSkipPattern, isEmptySegment, wordsOf, type Matcher } from "./matchPattern.ts";
+import { compilePattern, compileSkipPattern, isEmptySegment, wordsOf } from "./matchPattern.ts";
 import { isAsserted, parsePattern } from "./parsePattern.ts";
 import type { Header, Message, PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { LineError } from "./printedValues.ts";
@@ -14,6 +14,9 @@ import { createMessageExtent, findOuterWords } from "./wholeMessage.ts";
 
 /** The action of a row that the user has yet to complete. */
 export const OPEN_ACTION = "?";
+
+/** The pattern that skips lines with nothing after their header. */
+export const BLANK_ROW = "";
 
 export const MAX_TABLE_ROWS = 1000;
 
@@ -68,8 +71,8 @@ const parseRow = (
   action: string | null,
   headers: readonly Header[],
 ): PatternRow | string => {
-  const skipsEmpty = pattern === "" && action === null;
-  const parsed = parsePattern(skipsEmpty ? "*" : pattern);
+  // `findRow` tries the empty row only on blank messages.
+  const parsed = parsePattern(pattern === BLANK_ROW && action === null ? "*" : pattern);
   if (typeof parsed === "string") return parsed;
   const { placeholders, segments } = parsed;
   const isChecked = action !== null || placeholders.some(({ targets }) => targets.some(isAsserted));
@@ -83,9 +86,7 @@ const parseRow = (
     placeholders,
     isChecked,
     fields,
-    ...(isChecked
-      ? compilePattern(parsed)
-      : { match: skipsEmpty ? onlyIfEmpty(compileSkipPattern(parsed)) : compileSkipPattern(parsed) }),
+    ...(isChecked ? compilePattern(parsed) : { match: compileSkipPattern(parsed) }),
     extent: createMessageExtent(
       fields,
       headers.some(({ match }) => match !== undefined),
@@ -100,10 +101,8 @@ const parseRow = (
   };
 };
 
-const onlyIfEmpty =
-  (match: Matcher): Matcher =>
-  (text, extent) =>
-    text.trim() === "" ? match(text, extent) : undefined;
+/** A record with only fields is not blank, because they may describe a step. Nor is logfmt with `msg=""`. */
+export const isBlank = ({ texts }: Message): boolean => texts.length === 1 && texts[0]?.trim() === "";
 
 type Finder = Pick<PatternTable, "rows" | "find" | "messageOf">;
 
@@ -135,7 +134,7 @@ const createDoubtFinder = ({ rows, find }: Finder): PatternTable["findDoubts"] =
   };
 };
 
-/** Only `*` and the empty pattern match a record without a message. */
+/** Only `*` matches a record without a message. */
 const NO_TEXTS = [""];
 
 const findRow = (
@@ -147,7 +146,8 @@ const findRow = (
   let index = 0;
   try {
     for (const row of rows) {
-      for (let inner = 1; inner <= texts.length; inner += 1) {
+      const mayMatch = row.pattern !== BLANK_ROW || isBlank(message);
+      for (let inner = 1; mayMatch && inner <= texts.length; inner += 1) {
         const match = row[matcher]?.(texts[inner - 1] ?? "", row.extent);
         if (match !== undefined && (inner === texts.length || !findOuterWords(row, texts.slice(inner))))
           return { index, message, match };

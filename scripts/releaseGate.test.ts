@@ -56,10 +56,15 @@ describe.runIf(process.platform === "linux")("the release gate", () => {
     expect(run(".ci/release")).toEqual({ exitCode: 0, ran: ["e2e"], isWhole: true });
     expect(run(`${COMMIT} && .ci/release`)).toEqual({ exitCode: 0, ran: [], isWhole: true });
     const afterEditing = (file: string) =>
-      run(`mkdir -p docs/agents && echo text > ${file} && ${COMMIT} && .ci/release checks e2e oracles`).ran;
+      run(
+        `mkdir -p ${path.dirname(file)} && echo text > ${file} && ${COMMIT} && .ci/release checks e2e oracles`,
+      ).ran;
     expect(afterEditing("CHANGELOG.md")).toEqual(["checks"]);
     expect(afterEditing("README.md")).toEqual(["checks", "e2e"]);
     expect(afterEditing("docs/agents/SKILL.md")).toEqual(["checks", "e2e", "oracles"]);
+    expect(afterEditing("harness/oracles/a.test.ts")).toEqual(["checks", "oracles"]);
+    expect(afterEditing("scripts/e2e/a.test.ts")).toEqual(["checks", "e2e"]);
+    expect(afterEditing("harness/oracles/fixture.ts")).toEqual(["checks", "e2e", "oracles"]);
     expect(afterEditing("code.ts")).toEqual(["checks", "e2e", "oracles"]);
   });
 

@@ -6,9 +6,12 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
  */
 const LONGEST = [
   // These are long only in the nightly job.
+  "conformance/repository.java",
   "metamorphic.java",
   "differential.java",
   "languages.drivers.java",
+  "wheel.java",
+  "reportAgreement.java",
   "install.java",
   "readme.java",
   "tutorial.java",

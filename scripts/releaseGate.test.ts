@@ -1,3 +1,4 @@
+// @module-tag slow
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { execaSync } from "execa";

@@ -25,7 +25,7 @@ const STAGES: readonly (Stage & { readonly call: number; readonly paths: readonl
   { file: "harness/check/decide/traceVerdict.ts", name: "classifyFinding", call: 1, paths: TRACES },
   { file: "harness/check/decide/decide.ts", name: "decide", call: 1, paths: TRACES },
   { file: "traces/logs/logRecords.ts", name: "RecordParser.push", call: 12, paths: LOGS },
-  { file: "traces/logs/grouping/runSplitter.ts", name: "RunSplitter.push", call: 12, paths: LOGS },
+  { file: "traces/logs/grouping/runSplitter.ts", name: "RunSplitter.push", call: 3, paths: LOGS },
   { file: "harness/check/stream/journal.ts", name: "Journal.append", call: 500, paths: LOGS },
   { file: "harness/check/monitor/monitor.ts", name: "Monitor.advance", call: 2, paths: LOGS },
   { file: "harness/check/stream/journal.ts", name: "Journal.readChain", call: 1, paths: LOGS },

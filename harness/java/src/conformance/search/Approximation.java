@@ -31,6 +31,10 @@ final class Approximation {
   private static final long FIRST_WORK = 200_000,
     WORK_PER_MOVE = 2_000,
     WIDER_WORK_PER_MOVE = 200;
+  /** A narrowest sweep that needs more than this is unlikely to end. */
+  private static final long USUAL_WORK = 5_000_000,
+    USUAL_WORK_PER_EVENT = 100_000;
+  private static final long REDUCED_WORK_PER_MOVE = 20;
 
   final Run run;
   final Batch batch;
@@ -41,6 +45,7 @@ final class Approximation {
   /** The work that is left for the narrowest sweep, and for the wider ones. */
   private long credit = FIRST_WORK,
     widerCredit = FIRST_WORK;
+  private long narrowestWork;
   private final Evaluator evaluator;
   private final LongMap<Shape> events = new LongMap<>();
   private final Sweep narrowest;
@@ -70,12 +75,19 @@ final class Approximation {
     return steps.trackReadVariables() + properties.size();
   }
 
+  /** Reduces a budget if the sweeps of this run are unusually costly, so that they do not starve the exact search. */
+  long workPerMove(long usual, int events) {
+    return narrowestWork < USUAL_WORK + events * USUAL_WORK_PER_EVENT ? usual : REDUCED_WORK_PER_MOVE;
+  }
+
   /** Returns the most events that any path can match, or `target` if that is not known to be fewer. */
-  int mostEvents(int target, long idleMoves, Search search) {
+  int mostEvents(int target, long idleMoves, boolean isLastChance, Search search) {
     widerCredit += idleMoves * WIDER_WORK_PER_MOVE;
     if (ceiling >= target && !narrowest.isAt(target)) {
-      credit += idleMoves * WORK_PER_MOVE;
-      credit -= narrowest.advance(target, credit, search);
+      credit += idleMoves * (isLastChance ? WORK_PER_MOVE : workPerMove(WORK_PER_MOVE, target));
+      long work = narrowest.advance(target, credit, search);
+      credit -= work;
+      narrowestWork += work;
       if (narrowest.hasEnded) ceiling = Math.min(ceiling, narrowest.matched);
       wider = null;
       repetitions = 0;

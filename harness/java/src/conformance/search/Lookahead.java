@@ -80,10 +80,10 @@ final class Lookahead {
     if (approximation == null) approximation = Approximation.of(search);
     int best = search.best.cut.events;
     approximation.properties.addAll(search.violated);
-    credit += period * WORK_PER_MOVE;
+    credit += period * approximation.workPerMove(WORK_PER_MOVE, best + 1);
     if (!isExhausted && idleMoves < patience) return false;
     long moves = isExhausted ? LAST_CHANCE_MOVES + (long) best * LAST_CHANCE_MOVES_PER_EVENT : period;
-    int most = approximation.mostEvents(best + 1, moves, search);
+    int most = approximation.mostEvents(best + 1, moves, isExhausted, search);
     check(best, most);
     return (hasRefuted = most == best && applied());
   }

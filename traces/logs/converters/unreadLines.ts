@@ -5,7 +5,20 @@ import type { LogLine, ReturnedEvent } from "../logEvent.ts";
 import { namedFieldsOf } from "./undefinedValues.ts";
 
 /** The fields that a converter takes from a line. The others, such as `step`, may come from its position. */
-const READ_FIELDS = ["action", "args", "state", "before", "node", "at", "began", "ended"] as const;
+const READ_FIELDS = [
+  "action",
+  "args",
+  "state",
+  "before",
+  "node",
+  "run",
+  "at",
+  "began",
+  "ended",
+  "sent",
+  "received",
+  "clock",
+] as const;
 
 /** A growing log may never end, so it is refused after this number of equal steps. */
 const MIN_LIVE_STEPS = 100;

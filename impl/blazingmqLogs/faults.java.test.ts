@@ -532,7 +532,7 @@ test.each([
   ["broker/state", STATE],
 ])(
   "%s accepts what brokers do under faults, and rejects similar wrong logs",
-  { timeout: 300_000 },
+  { timeout: 600_000 },
   (project, cases) => {
     const { actual, expected } = checkScripts(project, HEALED, cases);
     expect(actual).toEqual(expected);

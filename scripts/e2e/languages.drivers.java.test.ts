@@ -1,6 +1,6 @@
+import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { execa } from "execa";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../harness/check/fixtures/validate.ts";
@@ -8,7 +8,7 @@ import { packageFile } from "../../harness/common/files.ts";
 import { replay } from "../../harness/cli/commands/replay/replay.ts";
 import type { ReplayReport } from "../../harness/replay/replayReport.ts";
 import type { SimulationReplayReport } from "../../harness/replay/simulation/simulationReport.ts";
-import { buildTestProgram, LANGUAGE_SETUPS, type BuiltProgram } from "./fixtures/languageSetups.ts";
+import { buildTestProgram, LANGUAGE_SETUPS } from "./fixtures/languageSetups.ts";
 import { isNightly, quickSample } from "../../traces/fixtures/nightly.ts";
 
 // Tests that the drivers of all languages give the same results, both in a native test and under `replay`.
@@ -59,67 +59,36 @@ const runDriver = (odd: string, options: object) => {
   );
 };
 
-const expectNativeResult = async (
-  program: BuiltProgram,
-  { odd, conforms, testSays = "conforms", step = [testSays], says = "" }: DriverCase,
-) => {
-  expect(program.problem).toBe("");
-  const command = `${program.run} ${GRAPH} 2>&1`;
-  const { failed, stdout } = await execa("sh", ["-c", command], {
-    cwd: root,
-    env: { ODD: odd },
-    stdin: "ignore",
-    reject: false,
-  });
-  expect(!failed, stdout).toBe(conforms);
-  if (conforms) expect(stdout).not.toContain("terminated");
-  if (odd !== "hides its choice") expect(stdout).not.toContain("inconclusive");
-  for (const text of [...step, says]) expect(stdout).toContain(text);
-};
-
-const expectReplayResult = async (
-  program: BuiltProgram,
-  { odd, conforms, replay: verdict = conforms ? "conforms" : "diverges", step = [], says = "" }: DriverCase,
-) => {
-  // The default walks take most of a test's time.
-  const walks = isNightly && odd === "" ? {} : { walkSteps: 200 };
-  const { json } = await runDriver(odd, { ...SPEC, ...walks, driver: program.run });
-  const { failures, ...report } = json as ReplayReport;
-  expect(report.verdict, JSON.stringify(json)).toBe(verdict);
-  const lastStep = failures[0]?.shortest?.at(-1)?.replaceAll('"', "") ?? "";
-  for (const text of step) expect(lastStep).toContain(text);
-  expect(JSON.stringify(failures)).toContain(says);
-};
-
-const PROGRAMS = TESTED_LANGUAGES.map((language) => ({
-  name: language.name,
-  program: buildTestProgram(language, "walk", path.join(root, language.name)),
-}));
-
-const hangs = ({ odd }: DriverCase): boolean => odd === "hangs";
-
-// These only wait for timeouts, so they run at the same time.
-describe.concurrent.each(PROGRAMS)("a driver in $name that hangs", { tags: "nightly" }, ({ program }) => {
-  test.skipIf(program.isMissing).each(CASES.filter(hangs))(
-    "fails a native test and replay",
-    async (hanging) => {
-      await Promise.all([expectNativeResult(program, hanging), expectReplayResult(program, hanging)]);
-    },
-  );
-});
-
-describe.each(PROGRAMS)("a driver in $name", ({ program }) => {
-  const cases = CASES.filter((driverCase) => !hangs(driverCase) && (isNightly || driverCase.isSlow !== true));
-  const runReplay = (odd: string, mode: object) => runDriver(odd, { ...SPEC, ...mode, driver: program.run });
+describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
+  const program = buildTestProgram(language, "walk", path.join(root, language.name));
+  const cases = CASES.filter(({ isSlow }) => isNightly || isSlow !== true);
+  const runReplay = (odd: string, mode = {}) => runDriver(odd, { ...SPEC, ...mode, driver: program.run });
 
   test.skipIf(program.isMissing).each(quickSample(cases, 4))(
     "gives the expected result in a native test if it $odd",
-    (driverCase) => expectNativeResult(program, driverCase),
+    ({ odd, conforms, testSays = "conforms", step = [testSays], says = "" }) => {
+      expect(program.problem).toBe("");
+      const env = { ...process.env, ODD: odd };
+      const command = `${program.run} ${GRAPH} 2>&1`;
+      const { status, stdout } = spawnSync("sh", ["-c", command], { cwd: root, env, encoding: "utf8" });
+      expect(status === 0, stdout).toBe(conforms);
+      if (conforms) expect(stdout).not.toContain("terminated");
+      if (odd !== "hides its choice") expect(stdout).not.toContain("inconclusive");
+      for (const text of [...step, says]) expect(stdout).toContain(text);
+    },
   );
 
   test.skipIf(program.isMissing).each(quickSample(cases, 4))(
     "gives the expected result under replay if it $odd",
-    (driverCase) => expectReplayResult(program, driverCase),
+    async ({ odd, conforms, replay: verdict = conforms ? "conforms" : "diverges", step = [], says = "" }) => {
+      // The default walks take most of a test's time.
+      const { json } = await runReplay(odd, isNightly ? {} : { walkSteps: 200 });
+      const { failures, ...report } = json as ReplayReport;
+      expect(report.verdict, JSON.stringify(json)).toBe(verdict);
+      const lastStep = failures[0]?.shortest?.at(-1)?.replaceAll('"', "") ?? "";
+      for (const text of step) expect(lastStep).toContain(text);
+      expect(JSON.stringify(failures)).toContain(says);
+    },
   );
 
   test.skipIf(program.isMissing).each(cases.filter(({ isSlow }) => isSlow !== true))(

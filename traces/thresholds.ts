@@ -99,6 +99,8 @@ export const THRESHOLD_TABLE = {
   leapTicks: [64, 1],
   /** The moves without progress after which the search looks ahead. */
   lookaheadMoves: [1000, 1],
+  /** The operations on shapes that a sweep usually needs for an event at most. Costlier sweeps get smaller budgets. */
+  sweepWork: [100_000, 1],
   /** The moves of each ordering heuristic, before the next one has its turn. */
   trialMoves: [20_000, 1],
   /** The successors of a step that are computed at first. The others are computed if the search backtracks to it. */

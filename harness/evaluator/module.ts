@@ -59,6 +59,7 @@ const PROPERTY_KINDS: readonly CheckedProperty["kind"][] = ["initial", "state", 
 const JAVA_THRESHOLDS = [
   "leapTicks",
   "lookaheadMoves",
+  "sweepWork",
   "trialMoves",
   "firstSuccessors",
   "cachedSearchStates",

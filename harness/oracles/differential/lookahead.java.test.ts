@@ -18,7 +18,7 @@ const isRefutedEarly = (report: TraceReport | undefined): boolean =>
   report?.verdict === "diverges" && report.search?.reductions.includes("projection") === true;
 
 /** Returns the mean number of matched events, and the share of the runs that the lookahead has refuted. */
-const compare = async (seed: number, count: number) => {
+const compare = async (seed: number, count: number, budgets: Options = {}) => {
   const random = createRandom(seed);
   const settings = SETTINGS[seed % SETTINGS.length];
   const options = { module: generateExpressionSpec(random, seed % 2 === 1), ...settings };
@@ -31,7 +31,7 @@ const compare = async (seed: number, count: number) => {
         : [generateExpressionLog(random, isSilent ? 1 : random.between(2, 4))],
     ]),
   );
-  const forced = await checkRuns(runs, { ...options, lookaheadMoves: 1 });
+  const forced = await checkRuns(runs, { ...options, ...budgets, lookaheadMoves: 1 });
   // The default bound lets the states explode, so the reference has a lower one, and gives only lower bounds.
   const isUnbounded = isSilent && settings.declarations.maxSilent === undefined;
   const bounded = isUnbounded && { declarations: { silent: ["Change0"], maxSilent: 2 } };
@@ -62,6 +62,13 @@ describe("with the lookahead before each move, the search finds the longest path
     const { matched, refuted } = await compare(3, 60);
     expect(matched).toBeGreaterThan(1.5);
     expect(refuted).toBeGreaterThan(0.3);
+  });
+
+  test.for([3, 5, 6, 9])("with reduced budgets, on the spec of seed %i", { tags: "slow" }, async (seed) => {
+    const usual = await compare(seed, 60);
+    const reduced = await compare(seed, 60, { sweepWork: 1 });
+    expect(reduced.refuted).toBeGreaterThan(0.3);
+    expect(reduced.refuted).toBeLessThan(usual.refuted);
   });
 
   const first = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;

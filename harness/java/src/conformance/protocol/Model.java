@@ -33,6 +33,7 @@ public final class Model {
   public Model(Input in) {
     Thresholds.leapTicks = in.number("leapTicks");
     Thresholds.lookaheadMoves = in.number("lookaheadMoves");
+    Thresholds.sweepWork = in.number("sweepWork");
     Thresholds.trialMoves = in.number("trialMoves");
     Thresholds.firstSuccessors = in.number("firstSuccessors");
     Thresholds.cachedSearchStates = in.number("cachedSearchStates");

@@ -2,6 +2,7 @@ package conformance.search;
 
 import conformance.internals.Shape;
 import conformance.internals.ShapeSteps;
+import conformance.internals.Thresholds;
 import conformance.protocol.Property;
 import conformance.search.Evaluator.Successors;
 import java.util.ArrayList;
@@ -28,13 +29,12 @@ final class Approximation {
    * The budgets, in operations on shapes. The narrowest sweep is made only once, and gets about as much time as the idle
    * moves of the search. The wider ones get a tenth.
    */
-  private static final long FIRST_WORK = 200_000,
-    WORK_PER_MOVE = 2_000,
-    WIDER_WORK_PER_MOVE = 200;
-  /** A narrowest sweep that needs more than this is unlikely to end. */
-  private static final long USUAL_WORK = 5_000_000,
-    USUAL_WORK_PER_EVENT = 100_000;
-  private static final long REDUCED_WORK_PER_MOVE = 20;
+  private static final long WORK_PER_MOVE = 2_000,
+    WIDER_WORK_PER_MOVE = 200,
+    REDUCED_WORK_PER_MOVE = 20;
+  /** In units of `sweepWork`: the first budget, and what a narrowest sweep may need beyond one unit for each event. */
+  private static final long FIRST_UNITS = 2,
+    SPARE_UNITS = 50;
 
   final Run run;
   final Batch batch;
@@ -43,8 +43,8 @@ final class Approximation {
   /** The properties that the sweeps apply, by number. A property that never rules out a step would only cost time. */
   final Set<Integer> properties = new TreeSet<>();
   /** The work that is left for the narrowest sweep, and for the wider ones. */
-  private long credit = FIRST_WORK,
-    widerCredit = FIRST_WORK;
+  private long credit = FIRST_UNITS * Thresholds.sweepWork,
+    widerCredit = credit;
   private long narrowestWork;
   private final Evaluator evaluator;
   private final LongMap<Shape> events = new LongMap<>();
@@ -75,9 +75,12 @@ final class Approximation {
     return steps.trackReadVariables() + properties.size();
   }
 
-  /** Reduces a budget if the sweeps of this run are unusually costly, so that they do not starve the exact search. */
+  /**
+   * Reduces a budget if the sweeps of this run are unusually costly, so that they do not starve the exact search. A sweep
+   * gives a bound only once it has ended, so a budget decides when a bound is known, and never its value.
+   */
   long workPerMove(long usual, int events) {
-    return narrowestWork < USUAL_WORK + events * USUAL_WORK_PER_EVENT ? usual : REDUCED_WORK_PER_MOVE;
+    return narrowestWork < (SPARE_UNITS + events) * Thresholds.sweepWork ? usual : REDUCED_WORK_PER_MOVE;
   }
 
   /** Returns the most events that any path can match, or `target` if that is not known to be fewer. */

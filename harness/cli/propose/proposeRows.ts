@@ -102,7 +102,7 @@ class NewRows {
       ? extendedCandidates(partial, this.#evidence)
       : isBlank(message)
         ? [{ pattern: BLANK_ROW, action: null }]
-        : skipCandidates(record, this.#table, this.#evidence);
+        : skipCandidates(record, message.texts, this.#table, this.#evidence);
     for (const { pattern, action } of candidates) {
       const trial = this.#trials.get(pattern) ?? this.#createTrial({ pattern, action });
       const match = trial?.find(record)?.match;

@@ -58,10 +58,10 @@ const mayBeResult = ({ text }: Token, previous: readonly Token[]): boolean => {
 /** Returns the rows for a line that no row matches. They are meant for the config file, so they have only its shape. */
 export const skipCandidates = (
   record: unknown,
-  { rows, headers, messageOf }: PatternTable,
+  texts: readonly string[],
+  { rows, headers }: PatternTable,
   evidence: Evidence,
 ): readonly Candidate[] => {
-  const { texts } = messageOf(record);
   const line = texts.find((text) => text !== "") ?? "";
   const hasHeader = headers.some(({ match }) => match !== undefined);
   const message = messageIn(line, hasHeader) || line.trim();

@@ -12,6 +12,7 @@ import { ArrayLines } from "./arrayLines.ts";
 import { withDeferredResult } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
 import { hasOnlyTime, isMapped, isStep, type Results } from "./converters/fromLog.ts";
+import { formOf, type RecordForm } from "./converters/unreadLines.ts";
 import { SeamCheck } from "./fileSeams.ts";
 import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
 import { callConverter, beginLog, type LogConverter } from "./converters/converter.ts";
@@ -47,7 +48,7 @@ export class RecordExtractor {
   /** By `lineKey`, the facts of the records that `fromLog` has kept, and their text if it has long numbers. */
   readonly facts = new Map<
     string,
-    RecordFacts & { readonly text: string | undefined; readonly isText: boolean }
+    RecordFacts & { readonly text: string | undefined; readonly form: RecordForm }
   >();
   /** By `lineKey`, the times of the records that share a line. An event cites only the line. */
   readonly sharedLines = new Map<string, PrintedTime[]>();
@@ -230,7 +231,7 @@ export class RecordExtractor {
         printed,
         isCut,
         isRepeat,
-        isText: typeof record.value === "string",
+        form: formOf(record.value),
         text: longNumerals(text).length > 0 ? (earlierText ?? "") + text : earlierText,
       });
   }

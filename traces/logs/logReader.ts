@@ -19,6 +19,7 @@ import { entriesOfRecord, truncationReason } from "./damagedRecords.ts";
 import { ArrayLines } from "./arrayLines.ts";
 import { withDeferredResult } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
+import { formOf } from "./converters/unreadLines.ts";
 import {
   convertRecord,
   hasOnlyTime,
@@ -427,7 +428,7 @@ export class LogReader {
       for (const event of checkedEvents) {
         // A batch may have the events of several runs.
         run = event.run?.toString() ?? run;
-        this.#ledger.checkUndefined(event, { file, line, run }, typeof record.value === "string");
+        this.#ledger.checkUndefined(event, { file, line, run }, formOf(record.value));
       }
     if (this.#options.fromLog.lateEvents !== true && checkedEvents.some(({ late }) => late !== undefined))
       this.#ledger.warn(UNDECLARED_LATE, place);

@@ -101,6 +101,26 @@ describe.each([
       { numRuns: 40 },
     ));
 
+  test.each(['{"x":1} host=a', 'app-1  | {"x":1}'])(
+    "a function for objects is refused for the only line %s",
+    async (line) => {
+      const converterFor = (parse: (record: unknown) => unknown) =>
+        toConverter((record) => ({ action: "A", args: { x: (parse(record) as { x: unknown }).x } }));
+      expect(
+        await read(
+          [line],
+          converterFor((record) => record),
+        ),
+      ).toEqual(["CFG102:1"]);
+      expect(
+        await read(
+          [line],
+          converterFor(() => JSON.parse(/\{.*\}/.exec(line)![0])),
+        ),
+      ).toEqual([]);
+    },
+  );
+
   test.each([
     ["lines that give different events", ["tick", "tock"]],
     ["a single line", ["tick"]],

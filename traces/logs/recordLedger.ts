@@ -4,7 +4,7 @@ import { detached } from "./logEntry.ts";
 import type { LogLine, ReturnedEvent } from "./logEvent.ts";
 import type { LogConverter } from "./converters/converter.ts";
 import type { RecordDoubt } from "./converters/convertResult.ts";
-import { UnreadLines } from "./converters/unreadLines.ts";
+import { UnreadLines, type RecordForm } from "./converters/unreadLines.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";
 import type { Problem } from "../problem.ts";
 
@@ -97,11 +97,11 @@ export class RecordLedger {
   }
 
   /** Refuses an event in which `undefined` would switch off a check. Every route calls this. */
-  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace, isFromText = false): void {
+  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace, form: RecordForm = "parsed"): void {
     if (this.#undefinedValues !== undefined && isStep(event)) {
       const lacking = this.#undefinedValues.check(event, { file, line });
       if (lacking !== undefined) this.counter.refuse(lacking, { file, line, ...lacking });
-      this.#unreadLines.add(event, { file, line }, isFromText);
+      this.#unreadLines.add(event, { file, line }, form);
     }
     if (event.action === undefined ? !isFailedLookup(event) : event.step === undefined) return;
     const place = { file, line, run };

@@ -77,7 +77,7 @@ export const readRunLogs = async (
     });
   const { ledger, facts } = extractor;
   for (const event of events.map(normalizeEvent))
-    ledger.checkUndefined(event, ledger.placeOf(event, [event]), facts.get(lineKey(event))?.isText);
+    ledger.checkUndefined(event, ledger.placeOf(event, [event]), facts.get(lineKey(event))?.form);
   ledger.end();
   const undefinedValues = ledger.counter.takeProblems();
   if (undefinedValues.length > 0) return failure(...undefinedValues);

@@ -66,10 +66,12 @@ const noteSection = (check: Check, values: ReturnedEvent["args"], uses: Uses, pa
   }
 };
 
+const NO_FIELDS = [] as const;
+
 /** Returns the fields of a partial value, with paths such as `m.term`. */
 export const namedFieldsOf = (name: string, value: unknown): readonly (readonly [string, unknown])[] => {
   const fields = typeof value === "object" && value !== null ? fieldsOfPartial(value) : undefined;
-  if (!Array.isArray(fields)) return [];
+  if (!Array.isArray(fields)) return NO_FIELDS;
   return fields.flatMap((field: unknown) =>
     Array.isArray(field) && typeof field[0] === "string" ? [[`${name}.${field[0]}`, field[1]] as const] : [],
   );

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { excerpt } from "../../format/jsonValue.ts";
 import type { Problem } from "../../problem.ts";
 import type { LogLine, ReturnedEvent } from "../logEvent.ts";
+import { hasOnlyUndefinedValues } from "./eventFields.ts";
 import { namedFieldsOf } from "./undefinedValues.ts";
 
 /** The fields that a converter takes from a line. The others, such as `step`, may come from its position. */
@@ -23,36 +24,48 @@ const READ_FIELDS = [
 /** A growing log may never end, so it is refused after this number of equal steps. */
 const MIN_LIVE_STEPS = 100;
 
+/** How a converter receives a record. It receives a line as text if anything precedes or follows its JSON. */
+export type RecordForm = "parsed" | "text" | "textWithJson";
+
+export const formOf = (record: unknown): RecordForm => {
+  if (typeof record !== "string") return "parsed";
+  return record.includes('{"') ? "textWithJson" : "text";
+};
+
 type Step = LogLine & { readonly event: ReturnedEvent };
 
 /**
  * Finds a function for objects that receives lines of text, whatever their layout. Every field of a string is undefined,
- * so the function returns the same event for each line, and no other event shows that a value is missing.
+ * so the function returns the same event for each line, and no other event shows that a value is missing. A single
+ * step is no such evidence, unless its line has JSON and its event has no value at all.
  */
 export class UnreadLines {
   /** The first step of each file. */
   readonly #first = new Map<string, Step>();
-  #repeated: Step | undefined;
+  #suspect: Step | undefined;
   #count = 0;
   #readsRecords = false;
 
   /** Takes each step. If some are from objects, `UndefinedValues` compares the others with them. */
-  add(event: ReturnedEvent, { file, line }: LogLine, isFromText: boolean): void {
-    this.#readsRecords ||= !isFromText;
+  add(event: ReturnedEvent, { file, line }: LogLine, form: RecordForm): void {
+    this.#readsRecords ||= form === "parsed";
     if (this.#readsRecords) return;
     this.#count += 1;
     const first = this.#first.get(file);
-    if (first === undefined) this.#first.set(file, { event, file, line });
-    else if (READ_FIELDS.every((name) => isDeepStrictEqual(event[name], first.event[name])))
-      this.#repeated ??= first;
+    if (first === undefined) {
+      const step = { event, file, line };
+      this.#first.set(file, step);
+      if (form === "textWithJson" && hasOnlyUndefinedValues(event)) this.#suspect ??= step;
+    } else if (READ_FIELDS.every((name) => isDeepStrictEqual(event[name], first.event[name])))
+      this.#suspect ??= first;
     else this.#readsRecords = true;
   }
 
   /** Returns CFG102. */
   findProblem(hasEnded: boolean): (Problem & LogLine) | undefined {
-    if (this.#readsRecords || this.#repeated === undefined) return undefined;
+    if (this.#readsRecords || this.#suspect === undefined) return undefined;
     if (!hasEnded && this.#count < MIN_LIVE_STEPS) return undefined;
-    const { event, ...place } = this.#repeated;
+    const { event, ...place } = this.#suspect;
     const name = findUndefinedName(event);
     if (name === undefined) return undefined;
     return {

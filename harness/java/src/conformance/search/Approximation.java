@@ -27,7 +27,7 @@ final class Approximation {
 
   /**
    * The budgets, in operations on shapes. The narrowest sweep is made only once, and gets about as much time as the idle
-   * moves of the search. The wider ones get a tenth.
+   * moves of the search. The wider ones get a tenth of its usual budget.
    */
   private static final long WORK_PER_MOVE = 2_000,
     WIDER_WORK_PER_MOVE = 200,

@@ -1,5 +1,6 @@
 import { longNumerals } from "../format/exactJson.ts";
 import type { LocatedGap, RecordFacts } from "../format/trace.ts";
+import { quoteSource } from "../format/sourceLine.ts";
 import { groupBy } from "../groupBy.ts";
 import { takeEntryNotes } from "../histories/entryNotes.ts";
 import { PRINTED_TIME } from "../histories/historyClock.ts";
@@ -12,7 +13,7 @@ import { ArrayLines } from "./arrayLines.ts";
 import { withDeferredResult } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
 import { hasOnlyTime, isMapped, isStep, type Results } from "./converters/fromLog.ts";
-import { formOf, type RecordForm } from "./converters/unreadLines.ts";
+import { checkLineIsRead } from "./converters/unreadLines.ts";
 import { SeamCheck } from "./fileSeams.ts";
 import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
 import { callConverter, beginLog, type LogConverter } from "./converters/converter.ts";
@@ -46,10 +47,7 @@ const KEPT: ReturnedEvent = { action: "kept" };
 export class RecordExtractor {
   readonly ledger: RecordLedger;
   /** By `lineKey`, the facts of the records that `fromLog` has kept, and their text if it has long numbers. */
-  readonly facts = new Map<
-    string,
-    RecordFacts & { readonly text: string | undefined; readonly form: RecordForm }
-  >();
+  readonly facts = new Map<string, RecordFacts & { readonly text: string | undefined }>();
   /** By `lineKey`, the times of the records that share a line. An event cites only the line. */
   readonly sharedLines = new Map<string, PrintedTime[]>();
   readonly #partClock = new PartClock();
@@ -177,6 +175,32 @@ export class RecordExtractor {
     ];
   }
 
+  /** Returns CFG102 for the first line of text that has given a step, if `fromLog` has not read it. */
+  async checkText(events: readonly RunEvent[]): Promise<Problem | undefined> {
+    const lines = this.#kept.filter(
+      (kept) => typeof kept.value === "string" && this.facts.get(lineKey(kept))?.isCut !== true,
+    );
+    if (lines.length === 0) return undefined;
+    const cited = new Set(events.filter(isStep).map(lineKey));
+    // Events need not cite their lines, and `fromRun` may ignore the banners among other records.
+    const first =
+      lines.find((kept) => cited.has(lineKey(kept))) ??
+      (lines.length === this.#kept.length ? lines[0] : undefined);
+    if (first === undefined) return undefined;
+    const { value, file, line, objects } = first;
+    const text = String(value);
+    const problem = await checkLineIsRead(this.#fromLog, {
+      text,
+      place: { file: this.facts.get(lineKey(first))?.log ?? file, line, earlier: [], isLast: false },
+      results: objects,
+      convertWith: (convert, place) => {
+        const extraction = extractFrom({ value, text, line }, convert, place);
+        return typeof extraction === "string" ? undefined : extraction.objects;
+      },
+    });
+    return problem && { ...problem, file, line, source: quoteSource(text) };
+  }
+
   #locate({ objects, events }: Extraction, place: LogLine, sharesLine: boolean): readonly LogLine[] {
     return objects.map((object, index) => {
       const placeholder = sharesLine || objects.length > 1 ? events[index] : undefined;
@@ -231,7 +255,6 @@ export class RecordExtractor {
         printed,
         isCut,
         isRepeat,
-        form: formOf(record.value),
         text: longNumerals(text).length > 0 ? (earlierText ?? "") + text : earlierText,
       });
   }

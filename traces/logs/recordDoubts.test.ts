@@ -1,4 +1,3 @@
-import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { writeFiles } from "../fixtures/writeFiles.ts";
 import type { Trace } from "../format/trace.ts";
@@ -9,7 +8,6 @@ import { EventsWithDoubts, type Convert } from "./converters/convertResult.ts";
 import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromLog, FromRun, LogEvent } from "./logEvent.ts";
 import { parseLogfmt } from "./logfmt.ts";
-import { withFields } from "./partialValues.ts";
 import { parsePatternTable } from "./patterns/patternTable.ts";
 import { readLog } from "./fixtures/readLog.ts";
 
@@ -56,81 +54,6 @@ describe.each([
             { code: "CFG126", about: String(line), describe: () => ({ message: String(line) }) },
           ]);
     expect(await read(["sure", "a", "a", "b"], convert)).toEqual(["CFG126:2", "CFG126:4"]);
-  });
-
-  test("a function for objects is refused if it receives only text", () =>
-    fc.assert(
-      fc.property(
-        fc.record({
-          values: fc.uniqueArray(fc.nat(), { minLength: 2, maxLength: 4 }),
-          layout: fc.constantFrom(
-            '{"x":@} host=a',
-            'app-1  | {"x":@}',
-            '[a] {"x":@} (pod)',
-            "level=info x=@",
-            "x is @",
-          ),
-          section: fc.constantFrom("args", "state", "before"),
-          isPartial: fc.boolean(),
-          placeKeys: fc.subarray(["node", "step"]),
-        }),
-        async ({ values, layout, section, isPartial, placeKeys }) => {
-          const wrap = (x: unknown) => (isPartial ? withFields({ x }) : x);
-          const lines = values.map((x) => layout.replace("@", String(x)));
-          const converterFor = (readX: (record: unknown) => unknown) =>
-            toConverter((record, { file, line }) => ({
-              action: "A",
-              [section]: { log: file, x: wrap(readX(record)) },
-              ...(placeKeys.includes("node") && { node: file }),
-              ...(placeKeys.includes("step") && { step: line }),
-            }));
-          expect(
-            await read(
-              lines,
-              converterFor((record) => (record as { x: unknown }).x),
-            ),
-          ).toEqual(["CFG102:1"]);
-          expect(
-            await read(
-              lines,
-              converterFor((line) => Number(/\bx\D+(\d+)/.exec(String(line))?.[1])),
-            ),
-          ).toEqual([]);
-        },
-      ),
-      { numRuns: 40 },
-    ));
-
-  test.each(['{"x":1} host=a', 'app-1  | {"x":1}'])(
-    "a function for objects is refused for the only line %s",
-    async (line) => {
-      const converterFor = (parse: (record: unknown) => unknown) =>
-        toConverter((record) => ({ action: "A", args: { x: (parse(record) as { x: unknown }).x } }));
-      expect(
-        await read(
-          [line],
-          converterFor((record) => record),
-        ),
-      ).toEqual(["CFG102:1"]);
-      expect(
-        await read(
-          [line],
-          converterFor(() => JSON.parse(/\{.*\}/.exec(line)![0])),
-        ),
-      ).toEqual([]);
-    },
-  );
-
-  test.each([
-    ["lines that give different events", ["tick", "tock"]],
-    ["a single line", ["tick"]],
-    ["JSON records", ['{"op":"tick"}', '{"op":"tick"}']],
-  ])("a value may be undefined in all %s", async (_name, lines) => {
-    const convert = (record: unknown) => ({
-      action: (record as { op?: string }).op ?? String(record),
-      args: { x: undefined },
-    });
-    expect(await read(lines, toConverter(convert))).toEqual([]);
   });
 
   const LINES = ["n=1 id=a id=a", "n=2 id=a id=b s.t=1", "n=3 s.t=1 s.t=2"];

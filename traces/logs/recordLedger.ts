@@ -4,7 +4,6 @@ import { detached } from "./logEntry.ts";
 import type { LogLine, ReturnedEvent } from "./logEvent.ts";
 import type { LogConverter } from "./converters/converter.ts";
 import type { RecordDoubt } from "./converters/convertResult.ts";
-import { UnreadLines, type RecordForm } from "./converters/unreadLines.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";
 import type { Problem } from "../problem.ts";
 
@@ -37,7 +36,6 @@ export class RecordLedger {
   /** Of these steps, those that have a record whose action is undefined. */
   readonly #failedLookups = new Map<string, RecordPlace>();
   readonly #undefinedValues: LogConverter["undefinedValues"];
-  readonly #unreadLines = new UnreadLines();
   #run: string | undefined;
   #hasRunWithoutStart = false;
   /** Set once a line has been a list of records. */
@@ -97,12 +95,9 @@ export class RecordLedger {
   }
 
   /** Refuses an event in which `undefined` would switch off a check. Every route calls this. */
-  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace, form: RecordForm = "parsed"): void {
-    if (this.#undefinedValues !== undefined && isStep(event)) {
-      const lacking = this.#undefinedValues.check(event, { file, line });
-      if (lacking !== undefined) this.counter.refuse(lacking, { file, line, ...lacking });
-      this.#unreadLines.add(event, { file, line }, form);
-    }
+  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace): void {
+    const lacking = isStep(event) ? this.#undefinedValues?.check(event, { file, line }) : undefined;
+    if (lacking !== undefined) this.counter.refuse(lacking, { file, line, ...lacking });
     if (event.action === undefined ? !isFailedLookup(event) : event.step === undefined) return;
     const place = { file, line, run };
     if (event.action !== undefined) this.#complete(event, place);
@@ -130,7 +125,6 @@ export class RecordLedger {
 
   /** Decides by what a growing log has shown so far. An operation that has ended will get no action any more. */
   flush(): void {
-    this.#refuseUnreadLines(false);
     this.#decide(this.#undecided.length);
     for (const [key, records] of this.#openSteps)
       if (records.some(({ unit }) => unit.events.some(({ ended }) => ended !== undefined))) this.#close(key);
@@ -141,13 +135,7 @@ export class RecordLedger {
     this.#decide(this.#undecided.length);
     for (const key of this.#openSteps.keys()) this.#close(key);
     for (const place of this.#failedLookups.values()) this.counter.refuse(FAILED_LOOKUP, place);
-    this.#refuseUnreadLines(true);
     this.counter.checkTotals();
-  }
-
-  #refuseUnreadLines(hasEnded: boolean): void {
-    const problem = this.#unreadLines.findProblem(hasEnded);
-    if (problem !== undefined) this.counter.refuse(problem, problem);
   }
 
   #defer(record: Undecided, isUsed: () => boolean): void {

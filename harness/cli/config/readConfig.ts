@@ -262,10 +262,7 @@ const toConverters = (file: string, system: PartialSystem): Converters => {
 
 const toFunctionConverter = (fromLog: FromLog, file: string, name: string | undefined): LogConverter => {
   const loadCopy = async (): Promise<Result<Convert>> => {
-    const copy = await executeAgain(
-      file,
-      "an array in a log is tried on another execution of the config file",
-    );
+    const copy = await executeAgain(file, "fromLog is tried on another execution of the config file");
     if (!copy.ok) return copy;
     const system =
       copy.value.projects.find((project) => project.name === name) ?? copy.value.projectFor(file);

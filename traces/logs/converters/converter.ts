@@ -12,7 +12,7 @@ import { READS_HISTORY } from "../../histories/entryNotes.ts";
 /** Converts the records of logs. It is made from the `fromLog` of a config file, or from its `patterns`. */
 export interface LogConverter {
   readonly convert: Convert;
-  /** Returns the same function with a state of its own, for `ArrayLines`. Absent if `convert` takes no array of objects. */
+  /** Returns the same function with a state of its own, for trials. Absent if `convert` is our own, and so needs none. */
   readonly loadCopy?: (() => Promise<Result<Convert>>) | undefined;
   /** Whether `convert` needs the earlier records of the log, which take memory. */
   readonly keepsEarlier: boolean;

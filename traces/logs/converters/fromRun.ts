@@ -75,9 +75,11 @@ export const readRunLogs = async (
       message: "fromLog and fromRun in the config file returned no event for these logs",
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
-  const { ledger, facts } = extractor;
+  const unread = await extractor.checkText(events);
+  if (unread !== undefined) return failure(unread);
+  const { ledger } = extractor;
   for (const event of events.map(normalizeEvent))
-    ledger.checkUndefined(event, ledger.placeOf(event, [event]), facts.get(lineKey(event))?.form);
+    ledger.checkUndefined(event, ledger.placeOf(event, [event]));
   ledger.end();
   const undefinedValues = ledger.counter.takeProblems();
   if (undefinedValues.length > 0) return failure(...undefinedValues);

@@ -61,20 +61,12 @@ const noteSection = (check: Check, values: ReturnedEvent["args"], uses: Uses, pa
   for (const name in values) {
     const value = values[name];
     note(check, uses, name, value);
-    if (typeof value === "object")
-      for (const [path, field] of namedFieldsOf(name, value)) note(check, partialUses, path, field);
+    const fields = typeof value === "object" && value !== null ? fieldsOfPartial(value) : undefined;
+    if (Array.isArray(fields))
+      for (const field of fields)
+        if (Array.isArray(field) && typeof field[0] === "string")
+          note(check, partialUses, `${name}.${field[0]}`, field[1]);
   }
-};
-
-const NO_FIELDS = [] as const;
-
-/** Returns the fields of a partial value, with paths such as `m.term`. */
-export const namedFieldsOf = (name: string, value: unknown): readonly (readonly [string, unknown])[] => {
-  const fields = typeof value === "object" && value !== null ? fieldsOfPartial(value) : undefined;
-  if (!Array.isArray(fields)) return NO_FIELDS;
-  return fields.flatMap((field: unknown) =>
-    Array.isArray(field) && typeof field[0] === "string" ? [[`${name}.${field[0]}`, field[1]] as const] : [],
-  );
 };
 
 const note = (check: Check, uses: Uses, name: string, value: unknown): void => {

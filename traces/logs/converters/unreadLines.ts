@@ -1,85 +1,70 @@
+// Every field of a string is undefined, so a function for objects makes a step of a line of text without reading it. No
+// other event need show that a value is missing, but the function returns the same for an empty object.
+
 import { isDeepStrictEqual } from "node:util";
-import { excerpt } from "../../format/jsonValue.ts";
 import type { Problem } from "../../problem.ts";
-import type { LogLine, ReturnedEvent } from "../logEvent.ts";
-import { hasOnlyUndefinedValues } from "./eventFields.ts";
-import { namedFieldsOf } from "./undefinedValues.ts";
+import type { LogPlace } from "../logEvent.ts";
+import { callUserFunction } from "./callUserFunction.ts";
+import type { LogConverter } from "./converter.ts";
+import type { Convert } from "./convertResult.ts";
+import { withDeferredResult } from "./deferredResults.ts";
 
-/** The fields that a converter takes from a line. The others, such as `step`, may come from its position. */
-const READ_FIELDS = [
-  "action",
-  "args",
-  "state",
-  "before",
-  "node",
-  "run",
-  "at",
-  "began",
-  "ended",
-  "sent",
-  "received",
-  "clock",
-] as const;
-
-/** A growing log may never end, so it is refused after this number of equal steps. */
-const MIN_LIVE_STEPS = 100;
-
-/** How a converter receives a record. It receives a line as text if anything precedes or follows its JSON. */
-export type RecordForm = "parsed" | "text" | "textWithJson";
-
-export const formOf = (record: unknown): RecordForm => {
-  if (typeof record !== "string") return "parsed";
-  return record.includes('{"') ? "textWithJson" : "text";
-};
-
-type Step = LogLine & { readonly event: ReturnedEvent };
-
-/**
- * Finds a function for objects that receives lines of text, whatever their layout. Every field of a string is undefined,
- * so the function returns the same event for each line, and no other event shows that a value is missing. A single
- * step is no such evidence, unless its line has JSON and its event has no value at all.
- */
-export class UnreadLines {
-  /** The first step of each file. */
-  readonly #first = new Map<string, Step>();
-  #suspect: Step | undefined;
-  #count = 0;
-  #readsRecords = false;
-
-  /** Takes each step. If some are from objects, `UndefinedValues` compares the others with them. */
-  add(event: ReturnedEvent, { file, line }: LogLine, form: RecordForm): void {
-    this.#readsRecords ||= form === "parsed";
-    if (this.#readsRecords) return;
-    this.#count += 1;
-    const first = this.#first.get(file);
-    if (first === undefined) {
-      const step = { event, file, line };
-      this.#first.set(file, step);
-      if (form === "textWithJson" && hasOnlyUndefinedValues(event)) this.#suspect ??= step;
-    } else if (READ_FIELDS.every((name) => isDeepStrictEqual(event[name], first.event[name])))
-      this.#suspect ??= first;
-    else this.#readsRecords = true;
-  }
-
-  /** Returns CFG102. */
-  findProblem(hasEnded: boolean): (Problem & LogLine) | undefined {
-    if (this.#readsRecords || this.#suspect === undefined) return undefined;
-    if (!hasEnded && this.#count < MIN_LIVE_STEPS) return undefined;
-    const { event, ...place } = this.#suspect;
-    const name = findUndefinedName(event);
-    if (name === undefined) return undefined;
-    return {
-      code: "CFG102",
-      ...place,
-      message: `every line gives the same event, in which ${excerpt(name)} is undefined; fromLog receives these lines as strings`,
-      repair:
-        'Read the fields with parseExactJson(line.slice(line.indexOf("{"), line.lastIndexOf("}") + 1)), or with parseLogfmt(line). If the value is unknown, omit its key.',
-    };
-  }
+/** A line of text that has given a step. */
+export interface ConvertedLine {
+  readonly text: string;
+  readonly place: LogPlace;
+  /** What the converter has returned for it. */
+  readonly results: readonly object[];
+  /** Converts it again, with another function. */
+  readonly convertWith: (convert: Convert, place: LogPlace) => readonly object[] | undefined;
 }
 
-const findUndefinedName = ({ args, state, before }: ReturnedEvent): string | undefined =>
-  [args, state, before]
-    .flatMap((values) => Object.entries(values ?? {}))
-    .flatMap(([name, value]) => [[name, value] as const, ...namedFieldsOf(name, value)])
-    .find(([, value]) => value === undefined)?.[0];
+/**
+ * Returns CFG102 if the results are incomplete and do not depend on the line, or the problem of `loadCopy`. A function
+ * for objects treats all lines alike, so one line that is read settles the question for its log.
+ */
+export const checkLineIsRead = async (
+  { loadCopy }: LogConverter,
+  { text, place, results, convertWith }: ConvertedLine,
+): Promise<Problem | undefined> => {
+  if (results.some((result) => isSpreadFrom(text, result))) return UNREAD_LINE;
+  if (loadCopy === undefined || !hasUndefined(results, MAX_DEPTH)) return undefined;
+  const copy = await loadCopy();
+  if (!copy.ok) return copy.problems[0];
+  const forEmptyObject = await withDeferredResult(
+    (_, copyPlace) => copy.value({}, copyPlace),
+    (convert) => convertWith(convert, { ...place, earlier: [] }),
+  );
+  // A record for `fromRun` may have getters.
+  const isSame = callUserFunction(isDeepStrictEqual, results, forEmptyObject);
+  return isSame.ok && isSame.value ? UNREAD_LINE : undefined;
+};
+
+/** `{ ...record }` has the characters of a string as its fields. */
+const isSpreadFrom = (text: string, result: object): boolean =>
+  text.length > 1 &&
+  Reflect.get(result, 0) === text[0] &&
+  Reflect.get(result, text.length - 1) === text.at(-1);
+
+/** A record for `fromRun` may contain itself. */
+const MAX_DEPTH = 8;
+
+/** Skips getters, and includes symbols, under which `withFields` keeps its undefined fields. */
+const hasUndefined = (value: unknown, depth: number): boolean => {
+  if (typeof value !== "object" || value === null || depth === 0) return value === undefined;
+  const parts =
+    value instanceof Set || value instanceof Map
+      ? [...value]
+      : Reflect.ownKeys(value).flatMap((key): unknown[] => {
+          const field = Object.getOwnPropertyDescriptor(value, key) ?? {};
+          return "value" in field ? [field.value] : [];
+        });
+  return parts.some((part) => hasUndefined(part, depth - 1));
+};
+
+const UNREAD_LINE: Problem = {
+  code: "CFG102",
+  message: "fromLog receives this line as a string, and reads no field of it, so its step lacks values",
+  repair:
+    'Read the fields with parseExactJson(line.slice(line.indexOf("{"), line.lastIndexOf("}") + 1)), or with parseLogfmt(line). Return null if the line is not a step, and omit the key of an unknown value.',
+};

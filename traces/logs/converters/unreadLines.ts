@@ -28,7 +28,7 @@ export const checkLineIsRead = async (
   { text, place, results, convertWith }: ConvertedLine,
 ): Promise<Problem | undefined> => {
   if (results.some((result) => isSpreadFrom(text, result))) return UNREAD_LINE;
-  if (loadCopy === undefined || !hasUndefined(results, MAX_DEPTH)) return undefined;
+  if (loadCopy === undefined || !hasUndefined(results)) return undefined;
   const copy = await loadCopy();
   if (!copy.ok) return copy.problems[0];
   const forEmptyObject = await withDeferredResult(
@@ -46,21 +46,22 @@ const isSpreadFrom = (text: string, result: object): boolean =>
   Reflect.get(result, 0) === text[0] &&
   Reflect.get(result, text.length - 1) === text.at(-1);
 
-/** A record for `fromRun` may contain itself. */
-const MAX_DEPTH = 8;
+/** A record for `fromRun` may contain itself, so each part is visited once. */
+const hasUndefined = (results: readonly object[]): boolean => {
+  const parts = new Set<unknown>(results);
+  for (const part of parts)
+    if (typeof part === "object" && part !== null) for (const inner of partsOf(part)) parts.add(inner);
+  return parts.has(undefined);
+};
 
 /** Skips getters, and includes symbols, under which `withFields` keeps its undefined fields. */
-const hasUndefined = (value: unknown, depth: number): boolean => {
-  if (typeof value !== "object" || value === null || depth === 0) return value === undefined;
-  const parts =
-    value instanceof Set || value instanceof Map
-      ? [...value]
-      : Reflect.ownKeys(value).flatMap((key): unknown[] => {
-          const field = Object.getOwnPropertyDescriptor(value, key) ?? {};
-          return "value" in field ? [field.value] : [];
-        });
-  return parts.some((part) => hasUndefined(part, depth - 1));
-};
+const partsOf = (value: object): Iterable<unknown> =>
+  value instanceof Set || value instanceof Map
+    ? value
+    : Reflect.ownKeys(value).flatMap((key): unknown[] => {
+        const field = Object.getOwnPropertyDescriptor(value, key) ?? {};
+        return "value" in field ? [field.value] : [];
+      });
 
 const UNREAD_LINE: Problem = {
   code: "CFG102",

@@ -57,17 +57,19 @@ describe.each([
           actions: fc.constantFrom(["A"], ["A", "B"]),
           startsWithJson: fc.boolean(),
           hasNode: fc.boolean(),
+          hasStep: fc.boolean(),
         }),
-        async ({ values, layout, hold, actions, startsWithJson, hasNode }) => {
+        async ({ values, layout, hold, actions, startsWithJson, hasNode, hasStep }) => {
           const text = values.map((x) => layout.replace("#", "step").replace("@", String(x)));
           const lines = startsWithJson ? ['{"op":"start"}', ...text] : text;
           const converterFor = (toFields: (record: unknown) => Fields) =>
-            statelessConverter((record, { file }) => {
+            statelessConverter((record, { file, line }) => {
               const { op, x } = toFields(record);
               const stepOf = (action: string) => ({
                 action,
                 ...hold(x, file),
                 ...(hasNode && { node: file }),
+                ...(hasStep && { step: `${action}${line}` }),
               });
               return op === "start" ? { action: "Start" } : actions.map(stepOf);
             });
@@ -91,6 +93,18 @@ describe.each([
         expect(await read(Array<string>(length).fill(tick), statelessConverter(fromLog))).toEqual([]);
     },
   );
+
+  test.each([
+    ["lines that give different events", ["tick", "tock"]],
+    ["a single line", ["tick"]],
+    ["JSON records", ['{"op":"tick"}', '{"op":"tick"}']],
+  ])("a value may be undefined in all %s", async (_name, lines) => {
+    const convert = (record: unknown) => ({
+      action: (record as { op?: string }).op ?? String(record),
+      args: { x: undefined },
+    });
+    expect(await read(lines, statelessConverter(convert))).toEqual([]);
+  });
 
   test("the function itself gets only the line, and a counter does not hide the fault", async () => {
     const records: unknown[] = [];

@@ -1,6 +1,5 @@
 import { longNumerals } from "../format/exactJson.ts";
 import type { LocatedGap, RecordFacts } from "../format/trace.ts";
-import { quoteSource } from "../format/sourceLine.ts";
 import { groupBy } from "../groupBy.ts";
 import { takeEntryNotes } from "../histories/entryNotes.ts";
 import { PRINTED_TIME } from "../histories/historyClock.ts";
@@ -8,18 +7,18 @@ import { takePendingOperations } from "../histories/pendingOperations.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
-import { damageOf } from "./damagedRecords.ts";
+import { damageOf, truncationReason } from "./damagedRecords.ts";
 import { ArrayLines } from "./arrayLines.ts";
 import { withDeferredResult } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
 import { hasOnlyTime, isMapped, isStep, type Results } from "./converters/fromLog.ts";
-import { checkLineIsRead } from "./converters/unreadLines.ts";
+import { unparsedLine, type TextLine } from "./converters/textLines.ts";
 import { SeamCheck } from "./fileSeams.ts";
 import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
 import { callConverter, beginLog, type LogConverter } from "./converters/converter.ts";
 import type { Convert, RecordDoubt } from "./converters/convertResult.ts";
 import { RepeatFinder } from "./repeatFinder.ts";
-import { followsLostStart, isCutRecord, type LogRecord } from "./logRecords.ts";
+import { containsObject, followsLostStart, isCutRecord, type LogRecord } from "./logRecords.ts";
 import { doubtOfFlaw, withCutLineAdvice } from "./readerWarnings.ts";
 import type { RecordTime } from "./converters/runLogEnds.ts";
 import { RecordLedger } from "./recordLedger.ts";
@@ -60,6 +59,8 @@ export class RecordExtractor {
   readonly times: RecordTime[][] = [];
   readonly #fromLog: LogConverter;
   readonly #kept: (Extraction & LogLine)[] = [];
+  /** By `lineKey`, the kept lines of text that `fromLog` has not parsed, except fragments of records. */
+  readonly #texts = new Map<string, TextLine>();
   /** The placeholders of the objects that share a line, until `fromRun` reads their `line`. */
   readonly #unread = new Set<ReturnedEvent>();
 
@@ -102,7 +103,7 @@ export class RecordExtractor {
         if (record.list !== undefined) this.ledger.noteList();
         const notes = takeEntryNotes(earlier);
         if (notes.length > 0) this.ledger.counter.addEntries(notes, { file, line });
-        else this.#keep(extraction, { file, line });
+        else this.#keep(extraction, record, { file, line });
         if (doubts) this.ledger.addDoubts(doubts, { file, line });
         seams.add(file, record, objects[0] && timeAndNodeOf(objects[0]));
         hasJson ||= typeof value === "object";
@@ -175,30 +176,19 @@ export class RecordExtractor {
     ];
   }
 
-  /** Returns CFG102 for the first line of text that has given a step, if `fromLog` has not read it. */
-  async checkText(events: readonly RunEvent[]): Promise<Problem | undefined> {
-    const lines = this.#kept.filter(
-      (kept) => typeof kept.value === "string" && this.facts.get(lineKey(kept))?.isCut !== true,
-    );
-    if (lines.length === 0) return undefined;
-    const cited = new Set(events.filter(isStep).map(lineKey));
-    // Events need not cite their lines, and `fromRun` may ignore the banners among other records.
-    const first =
-      lines.find((kept) => cited.has(lineKey(kept))) ??
-      (lines.length === this.#kept.length ? lines[0] : undefined);
-    if (first === undefined) return undefined;
-    const { value, file, line, objects } = first;
-    const text = String(value);
-    const problem = await checkLineIsRead(this.#fromLog, {
-      text,
-      place: { file: this.facts.get(lineKey(first))?.log ?? file, line, earlier: [], isLast: false },
-      results: objects,
-      convertWith: (convert, place) => {
-        const extraction = extractFrom({ value, text, line }, convert, place);
-        return typeof extraction === "string" ? undefined : extraction.objects;
-      },
-    });
-    return problem && { ...problem, file, line, source: quoteSource(text) };
+  /** Refuses the events in which `undefined` would switch off a check. One that cites no line may stem from any. */
+  checkUndefined(events: readonly RunEvent[]): void {
+    const ofUnlocated = strictestOf([...this.#texts.values()]);
+    for (const event of events) {
+      const { file, line, also = [] } = event;
+      const source =
+        typeof line === "number"
+          ? strictestOf(
+              [line, ...also].flatMap((cited) => this.#texts.get(lineKey({ file, line: cited })) ?? []),
+            )
+          : ofUnlocated;
+      this.ledger.checkUndefined(event, this.ledger.placeOf(event, [event]), source);
+    }
   }
 
   #locate({ objects, events }: Extraction, place: LogLine, sharesLine: boolean): readonly LogLine[] {
@@ -259,11 +249,18 @@ export class RecordExtractor {
       });
   }
 
-  #keep(extraction: Extraction, place: LogLine): void {
+  #keep(extraction: Extraction, record: LogRecord, place: LogLine): void {
+    const text = unparsedLine(record.value, place);
+    if (text !== undefined && extraction.objects.length > 0 && truncationReason(record) === undefined)
+      this.#texts.set(lineKey(place), text);
     if (extraction.objects.length > 0) this.#kept.push({ ...extraction, ...place });
     else for (const unit of unitsOf(extraction)) this.ledger.add(unit, place);
   }
 }
+
+/** A line with JSON has a further rule. */
+const strictestOf = (lines: readonly TextLine[]): TextLine | undefined =>
+  lines.find(({ text }) => containsObject(text)) ?? lines[0];
 
 const skipsAnything = ({ maySkip }: LogConverter): boolean =>
   typeof maySkip === "object" && maySkip.includes("*");

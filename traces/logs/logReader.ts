@@ -19,7 +19,7 @@ import { entriesOfRecord, truncationReason } from "./damagedRecords.ts";
 import { ArrayLines } from "./arrayLines.ts";
 import { withDeferredResult } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
-import { checkLineIsRead } from "./converters/unreadLines.ts";
+import { unparsedLine } from "./converters/textLines.ts";
 import {
   convertRecord,
   hasOnlyTime,
@@ -148,8 +148,6 @@ export class LogReader {
   /** Whether `fromLog` has read `isLast` of the newest record while that was still unknown. */
   #hasGuessedIsLast = false;
   #lossReason: string | undefined;
-  /** Whether the converter has shown that it reads lines of text. */
-  #readsText = false;
 
   constructor(options: ReaderOptions) {
     const { file, fromLog } = options;
@@ -348,15 +346,8 @@ export class LogReader {
         const pending = this.#convertRecord(record, place, mayBeLast);
         const result = pending instanceof Promise ? await pending : pending;
         const conversion = typeof result === "string" ? result : result.conversion;
-        let refusal: Problem | undefined;
-        if (typeof conversion === "string") refusal = this.#recordProblem({ file, line }, conversion);
-        else {
-          if (!this.#readsText && isStepFromText(record, conversion))
-            refusal = await this.#checkText(record, conversion, place);
-          if (refusal === undefined) this.#addRecord(record, conversion, place.isLast);
-        }
-        if (refusal !== undefined) {
-          const problem = this.#atRecord(refusal, record);
+        if (typeof conversion === "string") {
+          const problem = this.#atRecord(this.#recordProblem({ file, line }, conversion), record);
           // A program that has ended, and a history whose operations cannot be paired, give no further events.
           const isFinal = typeof result === "string" || tracksPendingOperations(this.#earlier);
           if (isFinal || this.#options.keepsGoing !== true)
@@ -364,7 +355,7 @@ export class LogReader {
           this.#invalidEvents.add(problem);
           this.#ledger.addInvalid({ file, line });
           this.#addGapFor([], { file, line });
-        }
+        } else this.#addRecord(record, conversion, place.isLast);
       } catch (error) {
         return failure(overflowProblem(error, { file, line }));
       }
@@ -386,20 +377,6 @@ export class LogReader {
     }));
   }
 
-  async #checkText(record: LogRecord, { events }: Conversion, place: LogPlace): Promise<Problem | undefined> {
-    const problem = await checkLineIsRead(this.#options.fromLog, {
-      text: String(record.value),
-      place,
-      results: events,
-      convertWith: (convert, otherPlace) => {
-        const conversion = convertRecord(record, convert, otherPlace, snapshotEvents);
-        return typeof conversion === "string" ? undefined : conversion.events;
-      },
-    });
-    this.#readsText = problem === undefined;
-    return problem && { ...problem, file: this.#file, line: record.line };
-  }
-
   #atRecord(problem: Problem, record: LogRecord): Problem {
     return this.counter.withSource(withCutLineAdvice(problem, record));
   }
@@ -417,6 +394,8 @@ export class LogReader {
     const { line, text } = record;
     const { events, notes, doubts } = conversion;
     const place = { file, line };
+    // A history reader has parsed the line in which it found entries.
+    const unparsed = notes.length === 0 ? unparsedLine(record.value, place) : undefined;
     if (record.list !== undefined) this.#ledger.noteList();
     const units = unitsOf(record.value, conversion, isLast);
     const partTimes = this.#timesOfParts(record, units);
@@ -451,7 +430,7 @@ export class LogReader {
       for (const event of checkedEvents) {
         // A batch may have the events of several runs.
         run = event.run?.toString() ?? run;
-        this.#ledger.checkUndefined(event, { file, line, run });
+        this.#ledger.checkUndefined(event, { file, line, run }, unparsed);
       }
     if (this.#options.fromLog.lateEvents !== true && checkedEvents.some(({ late }) => late !== undefined))
       this.#ledger.warn(UNDECLARED_LATE, place);
@@ -634,7 +613,3 @@ const unitsOf = (
   if (notes.length > 0) return events.map((event) => ({ record, events: [event] }));
   return results === undefined ? [{ record, events }] : splitBatch(record, results, isLast);
 };
-
-/** A fragment of a record lacks values, but is a gap. */
-const isStepFromText = (record: LogRecord, { events }: Conversion): boolean =>
-  typeof record.value === "string" && events.some(isStep) && truncationReason(record) === undefined;

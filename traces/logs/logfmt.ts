@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { parseExactJson } from "../format/exactJson.ts";
 import { isObject, QUOTED } from "../format/jsonValue.ts";
 import { ValueScanner } from "./patterns/printedValues.ts";
+import { parsedFormats } from "./parsedFormats.ts";
 import { watchedField, type RepeatedKey } from "./repeatedKeys.ts";
 
 // oxlint-disable-next-line typescript/no-explicit-any -- Like the result of JSON.parse, only the caller knows its type.
@@ -52,6 +53,7 @@ const toFields = (line: string, visitPairs: typeof visitPlainPairs, isWatched: b
       (repeats ??= new Map()).set(key, { key, values: [previous, value] });
     pairs.set(key, value);
   });
+  if (isWatched && pairs.size > 0) parsedFormats.logfmt = true;
   const fields: Fields = {};
   for (const [key, value] of pairs) {
     const names = key.split(".", MAX_DEPTH + 1);

@@ -236,9 +236,9 @@ describe("readLog", () => {
     expect(trace.ok && [trace.value.events.length, trace.value.gap]).toEqual([4, undefined]);
   });
 
-  it("keeps the action of a text line whose arguments could not be extracted", async () => {
+  it("refuses a text line whose arguments could not be extracted", async () => {
     const trace = await readFirstRun("up\ndid A by b\ndid B by-c\n", fromText);
-    expect(trace).toMatchObject({ value: { events: [{ line: 2 }, { line: 3, event: { action: "B" } }] } });
+    expect(trace).toMatchObject({ problems: [{ code: "CFG102", line: 3 }] });
   });
 
   it("refuses banners and reads an array on one line, if fromLog always returns an action", async () => {

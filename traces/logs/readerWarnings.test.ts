@@ -5,6 +5,7 @@ import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { LogReader } from "./logReader.ts";
 import { readLog } from "./fixtures/readLog.ts";
 import type { LogConverter } from "./converters/converter.ts";
+import { parseLogfmt } from "./logfmt.ts";
 import { atKey, withFields } from "./partialValues.ts";
 import { statelessConverter } from "./fixtures/statelessConverter.ts";
 
@@ -211,11 +212,11 @@ test.for([
   [{ action: "A", state: { x: undefined } }, [{ file, line: 2 }]],
   [{ action: "A", run: "k1" }, [{ file, line: 2 }]],
 ])("a cut last line with the event %j may be a step of other runs: %j", async ([event, cutLines]) => {
-  writeFileSync(file, "start\ntook k1");
+  writeFileSync(file, "start\ntook=k1");
   const traces = await readLog(file, {
     spec: "S",
     fromLog: statelessConverter((line) =>
-      line === "start" ? { ...(event as object), action: "B", state: { x: 1 } } : (event as object),
+      parseLogfmt(line)["took"] ? (event as object) : { ...(event as object), action: "B", state: { x: 1 } },
     ),
   });
   expect(traces.ok && traces.value[0]?.cutLines).toEqual(cutLines);

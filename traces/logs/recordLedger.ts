@@ -4,6 +4,7 @@ import { detached } from "./logEntry.ts";
 import type { LogLine, ReturnedEvent } from "./logEvent.ts";
 import type { LogConverter } from "./converters/converter.ts";
 import type { RecordDoubt } from "./converters/convertResult.ts";
+import { checkStepFromText, type TextLine } from "./converters/textLines.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";
 import type { Problem } from "../problem.ts";
 
@@ -94,9 +95,15 @@ export class RecordLedger {
     this.counter.warn(warning, this.placeOf(line));
   }
 
-  /** Refuses an event in which `undefined` would switch off a check. Every route calls this. */
-  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace): void {
-    const lacking = isStep(event) ? this.#undefinedValues?.check(event, { file, line }) : undefined;
+  /**
+   * Refuses an event in which `undefined` would switch off a check. Every route calls this, with the event's line of
+   * text if the converter has not parsed it.
+   */
+  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace, text?: TextLine): void {
+    const values = this.#undefinedValues;
+    const lacking =
+      (values && text && checkStepFromText(event, text)) ??
+      (isStep(event) ? values?.check(event, { file, line }) : undefined);
     if (lacking !== undefined) this.counter.refuse(lacking, { file, line, ...lacking });
     if (event.action === undefined ? !isFailedLookup(event) : event.step === undefined) return;
     const place = { file, line, run };

@@ -2,6 +2,7 @@ import type { Problem, Result } from "../../problem.ts";
 import type { LogRecord } from "../logRecords.ts";
 import { guardDuplicateKeys } from "./duplicateKeys.ts";
 import type { FromLog, LogLine, LogPlace } from "../logEvent.ts";
+import { parsedFormats } from "../parsedFormats.ts";
 import { takeRepeatedKeys, watchRepeatedKeys } from "../repeatedKeys.ts";
 import type { PatternTable } from "../patterns/patternTypes.ts";
 import { callUserFunction, type CallResult } from "./callUserFunction.ts";
@@ -73,6 +74,7 @@ export const callConverter = (
   snapshot: (events: unknown) => unknown,
 ): Returned | string => {
   watchRepeatedKeys();
+  parsedFormats.json = parsedFormats.logfmt = false;
   let result: CallResult<Returned>;
   let reads: readonly RecordDoubt[] | undefined;
   try {

@@ -75,11 +75,8 @@ export const readRunLogs = async (
       message: "fromLog and fromRun in the config file returned no event for these logs",
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
-  const unread = await extractor.checkText(events);
-  if (unread !== undefined) return failure(unread);
+  extractor.checkUndefined(events.map(normalizeEvent));
   const { ledger } = extractor;
-  for (const event of events.map(normalizeEvent))
-    ledger.checkUndefined(event, ledger.placeOf(event, [event]));
   ledger.end();
   const undefinedValues = ledger.counter.takeProblems();
   if (undefinedValues.length > 0) return failure(...undefinedValues);

@@ -123,7 +123,7 @@ export const TRACE_CODES = {
   ),
   TRC048: code(
     "`fromLog` or `fromRun` returned a value that TLA+ does not have.",
-    `Convert the value, as in \`value ${DEFAULT_TO_NIL}\` for null, or return undefined to leave it unconstrained.`,
+    `Convert the value, as in \`value ${DEFAULT_TO_NIL}\` for null, or omit its key to leave it unconstrained.`,
   ),
 
   // Ordering within a file and across the files of a run

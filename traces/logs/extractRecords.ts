@@ -12,13 +12,13 @@ import { ArrayLines } from "./arrayLines.ts";
 import { withDeferredResult } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
 import { hasOnlyTime, isMapped, isStep, type Results } from "./converters/fromLog.ts";
-import { unparsedLine, type TextLine } from "./converters/textLines.ts";
+import { hasObject, unparsedLine, type TextLine } from "./converters/textLines.ts";
 import { SeamCheck } from "./fileSeams.ts";
 import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
 import { callConverter, beginLog, type LogConverter } from "./converters/converter.ts";
 import type { Convert, RecordDoubt } from "./converters/convertResult.ts";
 import { RepeatFinder } from "./repeatFinder.ts";
-import { containsObject, followsLostStart, isCutRecord, type LogRecord } from "./logRecords.ts";
+import { followsLostStart, isCutRecord, type LogRecord } from "./logRecords.ts";
 import { doubtOfFlaw, withCutLineAdvice } from "./readerWarnings.ts";
 import type { RecordTime } from "./converters/runLogEnds.ts";
 import { RecordLedger } from "./recordLedger.ts";
@@ -258,9 +258,9 @@ export class RecordExtractor {
   }
 }
 
-/** A line with JSON has a further rule. */
+/** A line with an object has a further rule. */
 const strictestOf = (lines: readonly TextLine[]): TextLine | undefined =>
-  lines.find(({ text }) => containsObject(text)) ?? lines[0];
+  lines.find(({ text }) => hasObject(text)) ?? lines[0];
 
 const skipsAnything = ({ maySkip }: LogConverter): boolean =>
   typeof maySkip === "object" && maySkip.includes("*");

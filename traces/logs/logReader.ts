@@ -430,7 +430,10 @@ export class LogReader {
       for (const event of checkedEvents) {
         // A batch may have the events of several runs.
         run = event.run?.toString() ?? run;
-        this.#ledger.checkUndefined(event, { file, line, run }, unparsed);
+        const refused = this.#ledger.checkUndefined(event, { file, line, run }, unparsed);
+        if (refused === undefined || this.#options.keepsGoing !== true) continue;
+        // The run of an earlier event is not known any more.
+        this.#addGapFor(refused.file === file && refused.line === line ? [{ run }] : [], refused);
       }
     if (this.#options.fromLog.lateEvents !== true && checkedEvents.some(({ late }) => late !== undefined))
       this.#ledger.warn(UNDECLARED_LATE, place);

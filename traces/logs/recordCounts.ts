@@ -9,10 +9,10 @@ import type { Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
 import { detached } from "./logEntry.ts";
 import type { LogLine, RecordCounts, SkippedKind } from "./logEvent.ts";
-import { containsObject, type LogRecord } from "./logRecords.ts";
+import type { LogRecord } from "./logRecords.ts";
 import type { LogConverter } from "./converters/converter.ts";
 import type { RecordDoubt } from "./converters/convertResult.ts";
-import { PARSE_JSON } from "./converters/textLines.ts";
+import { hasObject, parsingAdvice } from "./converters/textLines.ts";
 import { hasOwnWord, kindOf, listsKindOf, matchesKind, messageOf } from "./recordKinds.ts";
 import { namesKind, shapeOf } from "./lineShape.ts";
 import { thresholds } from "../thresholds.ts";
@@ -320,12 +320,12 @@ const checkSkipped = (
   const suspect = skipped.isUnknownPart && part && isNarrow ? `${entry} is never` : "it is not";
   const fix = `If ${suspect} a step, ${isFunction ? "return true for it from" : `add ${entry} to`} maySkip in the config file.`;
   const subject = skipped.isUnknownPart ? "a part of this record" : "this record";
-  const hasJson = !isEntry && typeof record === "string" && containsObject(record);
-  const advice = skipped.isUnknownPart ? UNKNOWN_PART_FIX : hasJson ? PARSE_JSON : undefined;
+  const advice =
+    !isEntry && typeof record === "string" && hasObject(record) ? ` Otherwise ${parsingAdvice(record)}` : "";
   return {
     code: "CFG095",
     message: `${subject} gives no event, and maySkip does not allow that`,
-    repair: advice === undefined ? fix : `${advice} ${fix}`,
+    repair: skipped.isUnknownPart ? `${UNKNOWN_PART_FIX} ${fix}` : fix + advice,
   };
 };
 

@@ -97,19 +97,28 @@ export class RecordLedger {
 
   /**
    * Refuses an event in which `undefined` would switch off a check. Every route calls this, with the event's line of
-   * text if the converter has not parsed it.
+   * text if the converter has not parsed it. Returns the line that is refused, which may be that of an earlier event.
    */
-  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace, text?: TextLine): void {
+  checkUndefined(
+    event: ReturnedEvent,
+    { file, line, run }: RecordPlace,
+    text?: TextLine,
+  ): LogLine | undefined {
     const values = this.#undefinedValues;
     const lacking =
       (values && text && checkStepFromText(event, text)) ??
-      (isStep(event) ? values?.check(event, { file, line }) : undefined);
-    if (lacking !== undefined) this.counter.refuse(lacking, { file, line, ...lacking });
-    if (event.action === undefined ? !isFailedLookup(event) : event.step === undefined) return;
-    const place = { file, line, run };
-    if (event.action !== undefined) this.#complete(event, place);
-    else if (event.step === undefined) this.counter.refuse(FAILED_LOOKUP, place);
-    else if (this.#lacksAction(event, place)) this.#failedLookups.set(stepKey(event, place), place);
+      (isStep(event) ? values?.check(event, { file, line }) : undefined) ??
+      (event.step === undefined && isFailedLookup(event) ? FAILED_LOOKUP : undefined);
+    if (event.step !== undefined) {
+      const place = { file, line, run };
+      if (event.action !== undefined) this.#complete(event, place);
+      else if (isFailedLookup(event) && this.#lacksAction(event, place))
+        this.#failedLookups.set(stepKey(event, place), place);
+    }
+    if (lacking === undefined) return undefined;
+    const refused = { file: lacking.file ?? file, line: lacking.line ?? line };
+    this.counter.refuse(lacking, refused);
+    return refused;
   }
 
   addDoubts(doubts: readonly RecordDoubt[], line: LogLine): void {

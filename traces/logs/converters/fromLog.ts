@@ -68,20 +68,26 @@ const toEvent = (returned: ReturnedEvent, record: unknown): ReturnedEvent => {
 
 /**
  * Removes null fields, which Go and Python write for missing values. A null action is kept, because it indicates a
- * failed name lookup. A null run becomes undefined, which shows that the record lacks its key. An id that is an object
- * becomes its text.
+ * failed name lookup. A null run becomes undefined, which shows that the record lacks its key, and so do the `args`,
+ * `state` and `before` of an action. An id that is an object becomes its text.
  */
 export const normalizeEvent = <Event extends ReturnedEvent>(event: Event): Event =>
   needsNormalizing(event)
     ? (Object.fromEntries(
         Object.entries(event)
-          .filter(([name, value]) => value !== null || name === "action" || name === "run")
+          .filter(([name, value]) => value !== null || keepsNull(name, event))
           .map(([name, value]: [string, unknown]) => {
             if (name === "after" && Array.isArray(value)) return [name, value.map(toId)];
+            if (isSection(name)) return [name, value ?? undefined];
             return [name, isIdField(name) ? toId(value ?? undefined) : value];
           }),
       ) as unknown as Event)
     : event;
+
+const keepsNull = (name: string, { action }: ReturnedEvent): boolean =>
+  name === "action" || name === "run" || (isSection(name) && typeof action === "string");
+
+const isSection = (name: string): boolean => name === "args" || name === "state" || name === "before";
 
 const isIdField = (name: string): boolean =>
   name === "run" || name === "step" || name === "id" || name === "needs";

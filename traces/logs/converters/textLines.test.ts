@@ -6,6 +6,7 @@ import { readLog } from "../fixtures/readLog.ts";
 import { statelessConverter } from "../fixtures/statelessConverter.ts";
 import type { FromLog, FromRun } from "../logEvent.ts";
 import { atKey, withFields } from "../partialValues.ts";
+import { LogReader } from "../logReader.ts";
 import { parseLogfmt } from "../logfmt.ts";
 import type { LogConverter } from "./converter.ts";
 import { readRunLogs } from "./fromRun.ts";
@@ -36,13 +37,22 @@ const parse = (record: unknown): Fields =>
     ? { op: /\bop\W+(\w+)/.exec(record)?.[1], x: /\bx\W+(\d+)/.exec(record)?.[1] }
     : (record as Fields);
 
-const JSON_LAYOUTS = ['{"op":"#","x":@} host=a', 'app-1  | {"op":"#","x":@}', '[a] {"op":"#","x":@} (pod)'];
-const LAYOUTS = [...JSON_LAYOUTS, "op=# x=@"];
+const OBJECT_LAYOUTS = [
+  '{"op":"#","x":@} host=a',
+  'app-1  | {"op":"#","x":@}',
+  '[a] {"op":"#","x":@} (pod)',
+  String.raw`level=info msg="{\"op\":\"#\",\"x\":@}"`,
+  "level=info {'op': '#', 'x': @}",
+  "level=info { op: '#', x: @ }",
+];
+const LAYOUTS = [...OBJECT_LAYOUTS, "op=# x=@"];
 
 /** The ways in which a step can hold a value that may be undefined. */
 const VALUES: readonly ((x: unknown, log: string) => object)[] = [
   (x, log) => ({ args: { log, x } }),
   (x) => ({ state: { x } }),
+  (x) => ({ state: x === undefined ? undefined : { x } }),
+  (x, log) => ({ args: { log }, state: x === undefined ? null : { x } }),
   (x) => ({ before: { x: withFields({ x, to: "a" }) } }),
   (x) => ({ args: { m: new Set([withFields({ x, to: "a" })]) } }),
   (x) => ({ state: atKey("a", { x }) }),
@@ -52,7 +62,7 @@ const VALUES: readonly ((x: unknown, log: string) => object)[] = [
 /** The steps of a program, and of a function that omits the keys of missing fields. */
 const EMPTY_VALUES: typeof VALUES = [
   (x) => ({ args: { ...(x !== undefined && { x }) } }),
-  (x) => ({ state: x === undefined ? undefined : { x } }),
+  (x) => ({ args: {}, state: x === undefined ? {} : { x } }),
 ];
 
 /** What may precede the lines in question. Each gives the step `Start`. */
@@ -76,7 +86,7 @@ describe.each([
       fc.property(
         fc.oneof(
           fc.tuple(fc.constantFrom(...LAYOUTS), fc.constantFrom(...VALUES)),
-          fc.tuple(fc.constantFrom(...JSON_LAYOUTS), fc.constantFrom(...EMPTY_VALUES)),
+          fc.tuple(fc.constantFrom(...OBJECT_LAYOUTS), fc.constantFrom(...EMPTY_VALUES)),
         ),
         fc.record({
           values: fc.array(fc.nat(2), { minLength: 1, maxLength: 3 }),
@@ -104,7 +114,7 @@ describe.each([
           expect(await read(lines, converterFor(parse))).toEqual([]);
         },
       ),
-      { numRuns: 80 },
+      { numRuns: 150 },
     ));
 
   test("parseLogfmt allows an undefined value only in the line that it has parsed", async () => {
@@ -112,14 +122,14 @@ describe.each([
       action: "Tick",
       args: { x: (String(line).startsWith("op") ? parseLogfmt(line) : (line as Fields))["x"] as unknown },
     }));
-    expect(await read(["op=tick", "op=tick"], fromLog)).toEqual([]);
+    expect(await read(["op=tick", 'op=tick peers={"a", "b"}'], fromLog)).toEqual([]);
     expect(await read(["op=tick", "x=1"], fromLog)).toEqual(["CFG102:2"]);
   });
 
   test.each([
     ["an absent key", 'a | {"op":"tick"}', { action: "A" }],
     ["an empty state next to an argument", 'a | {"x":1}', { action: "A", args: { x: 1 }, state: {} }],
-    ["empty arguments, if the line has no JSON", "tick", { action: "A", args: {} }],
+    ["empty arguments, if the line has no object", "tick", { action: "A", args: {} }],
     ["an undefined field that is no value", "tick", { action: "A", late: undefined }],
     ["an undefined value, if the record is JSON", '{"op":"tick"}', { action: "A", args: { x: undefined } }],
   ])("a step may have %s", async (_name, line, event) =>
@@ -141,6 +151,25 @@ describe.each([
       problems: [{ code: "CFG095", repair: expect.stringContaining("parseExactJson") }],
     });
   });
+});
+
+test.each([
+  ["its line of text", ["r1 x=1"], [{ run: "r1", lost: true }], []],
+  ["a later event", ['{"x":1}', "{}"], [{ run: "r1", lost: true }], []],
+  ["an earlier event", ["{}", '{"x":1}'], [], ["TRC079:1"]],
+])("a reader that keeps going lets no run pass after it has refused %s", async (_, lines, gaps, doubts) => {
+  const fromLog = statelessConverter((record) => ({
+    run: "r1",
+    action: "A",
+    args: { x: (record as Fields)["x"] },
+  }));
+  const reader = new LogReader({ file: "a.log", fromLog, keepsGoing: true });
+  const text = Buffer.from(`${lines.join("\n")}\n`);
+  const batches = [await reader.push({ file: "a.log", lineOffset: 0, text }), await reader.end()];
+  const entries = batches.flatMap((batch) => (batch.ok ? batch.value.entries : []));
+  expect(reader.problems()).toMatchObject([{ code: "CFG102" }]);
+  expect(entries.filter(({ gapReason }) => gapReason).map(({ event }) => event)).toEqual(gaps);
+  expect(reader.counter.warnings.map(({ code, line }) => `${code}:${line}`)).toEqual(doubts);
 });
 
 describe("the records for fromRun", () => {

@@ -14,11 +14,19 @@ export interface TextLine extends LogLine {
   readonly text: string;
 }
 
-/** Returns the record of the latest call of a converter, if it is a line of text that the call has not parsed. */
+/** Matches the start of an object as JSON, Python or Node print it, also inside a quoted string. A set has no colon. */
+const PRINTED_OBJECT = /\{\s*(?:\\*["'][^"']*["']|[A-Za-z_]\w*)\s*:/;
+
+/**
+ * Returns the record of the latest call of a converter if it is a line of text, unless a parser has found fields during
+ * that call. The pairs next to an object do not count, because `parseLogfmt` does not read the object.
+ */
 export const unparsedLine = (record: unknown, { file, line }: LogLine): TextLine | undefined =>
-  typeof record !== "string" || parsedFormats.json || (parsedFormats.logfmt && !containsObject(record))
+  typeof record !== "string" || parsedFormats.json || (parsedFormats.logfmt && !hasObject(record))
     ? undefined
     : { file, line, text: record };
+
+export const hasObject = (text: string): boolean => text.includes("{") && PRINTED_OBJECT.test(text);
 
 const SECTIONS = ["args", "state", "before"] as const;
 
@@ -27,26 +35,30 @@ export const checkStepFromText = (
   event: ReturnedEvent,
   { file, line, text }: TextLine,
 ): Problem | undefined => {
-  const name = findUndefined(event) ?? (containsObject(text) ? findEmptySection(event) : undefined);
+  const undefinedName = findUndefined(event);
+  const name = undefinedName ?? (hasObject(text) ? findEmptySection(event) : undefined);
   if (name === undefined || !isPartOfStep(event)) return undefined;
   return {
     code: "CFG102",
     file,
     line,
-    message: `${excerpt(name)} has no value in this step, and fromLog receives its line as a string, which has no fields`,
-    repair: `${containsObject(text) ? PARSE_JSON : PARSE_LOGFMT} If the line does not log ${excerpt(name)}, omit that key.`,
+    message: `${excerpt(name)} is ${undefinedName === undefined ? "empty" : "undefined"} in a step from a line of text`,
+    repair: `${parsingAdvice(text)} If the line has no such value, omit the key ${excerpt(name)}.`,
   };
 };
 
-export const PARSE_JSON =
-  'If the record is a string, parse it with parseExactJson(line.slice(line.indexOf("{"), line.lastIndexOf("}") + 1)).';
-
-const PARSE_LOGFMT =
-  "Read the line with parseLogfmt or a regular expression, or return null if it is not a step.";
+export const parsingAdvice = (text: string): string => {
+  const advice = "fromLog receives this line as a string, so it must parse it";
+  if (!hasObject(text)) return `${advice}, in JavaScript with parseLogfmt(line) or a regular expression.`;
+  return containsObject(text)
+    ? `${advice}, in JavaScript with parseExactJson(line.slice(line.indexOf("{"), line.lastIndexOf("}") + 1)).`
+    : `${advice}, including the part in braces.`;
+};
 
 const findUndefined = (event: ReturnedEvent): string | undefined => {
   for (const section of SECTIONS) {
     const values = event[section];
+    if (values === undefined && section in event) return section;
     for (const name in values) if (hasUndefined(values[name])) return name;
   }
   return undefined;

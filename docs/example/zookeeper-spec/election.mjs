@@ -38,7 +38,7 @@ const take = (i, action, fields) => ({
 /** The zxid is unknown only if the server was killed before it voted. */
 const beginElection = (action, { i, next }) => {
   const election = next(is("election"));
-  return { action, args: { i, zxid: election?.zxid }, uses: election ? [election] : [] };
+  return election ? { action, args: { i, zxid: election.zxid }, uses: [election] } : { action, args: { i } };
 };
 
 /** @type {Rule} */
@@ -124,7 +124,7 @@ export const rules = {
     const { peer: j, peerState, round, state } = line;
     const note = { mtype: "NOTIFICATION", msource: j, mstate: peerState, mround: round, mvote: voteOf(line) };
     const receive = { action: "Receive", args: { i, j, note } };
-    const before = state === "LOOKING" && overlapsDecision(context) ? undefined : atKey(i, { state });
+    const before = state === "LOOKING" && overlapsDecision(context) ? {} : atKey(i, { state });
     const arrival = previous(inThread) ?? line;
     const reply = nextInThread();
     if (reply?.kind === "reply") {

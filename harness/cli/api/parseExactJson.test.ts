@@ -5,8 +5,12 @@ import { statelessConverter } from "../../../traces/logs/fixtures/statelessConve
 import { parseExactJson } from "./parseExactJson.ts";
 
 test.each<[string, (line: string) => unknown, string[]]>([
-  ["its line", (line) => parseExactJson(line.slice(line.indexOf("{"), line.lastIndexOf("}") + 1)), []],
-  ["a default", () => parseExactJson("{}"), ["CFG102"]],
+  [
+    "its line",
+    (line) => parseExactJson(line.slice(line.indexOf("{"), line.lastIndexOf("}") + 1)) as unknown,
+    [],
+  ],
+  ["a default", () => parseExactJson("{}") as unknown, ["CFG102"]],
 ])(
   "a step from text may lack a value only if the converter has found fields: %s",
   async (_, parse, codes) => {

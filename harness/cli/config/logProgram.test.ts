@@ -144,11 +144,16 @@ it.skipIf(process.platform === "win32")("stops waiting and terminates the progra
   await vi.waitFor(() => expect(processState()).toMatch(/^(Z|$)/), 5000);
 });
 
-it("treats a null field as omitted", async () => {
+it("treats a null field as omitted or empty", async () => {
   const handlerSource =
     'console.log(JSON.stringify({ action: "Stop", args: null, state: null, order: null }));';
   const traces = await readWithProgram(LOG, writeProgram("nulls.cjs", handlerSource));
-  expect(traces.ok && traces.value[0]?.events[0]?.event).toEqual({ seq: 1, action: "Stop" });
+  expect(traces.ok && traces.value[0]?.events[0]?.event).toEqual({
+    seq: 1,
+    action: "Stop",
+    args: {},
+    state: {},
+  });
 });
 
 it.skipIf(spawnSync("python3", ["--version"]).status !== 0)(

@@ -21,7 +21,8 @@ export const markLateConnections = (
     for (let distance = 1; (steps[index - distance]?.source.at ?? -Infinity) >= earliest; distance += 1)
       if (steps[index - distance]?.sends.some(isBroadcast)) late = distance;
     // The state before a late event is not that before its line.
-    return late === 0 ? step : { ...step, event: { ...step.event, before: undefined, late } };
+    const { before: _, ...event } = step.event;
+    return late === 0 ? step : { ...step, event: { ...event, late } };
   });
 };
 

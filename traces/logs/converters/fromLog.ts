@@ -68,8 +68,8 @@ const toEvent = (returned: ReturnedEvent, record: unknown): ReturnedEvent => {
 
 /**
  * Removes null fields, which Go and Python write for missing values. A null action is kept, because it indicates a
- * failed name lookup. A null run becomes undefined, which shows that the record lacks its key, and so do the `args`,
- * `state` and `before` of an action. An id that is an object becomes its text.
+ * failed name lookup. A null run becomes undefined, which shows that the record lacks its key. For the same reason, a
+ * null `args`, `state` or `before` of an action becomes empty. An id that is an object becomes its text.
  */
 export const normalizeEvent = <Event extends ReturnedEvent>(event: Event): Event =>
   needsNormalizing(event)
@@ -78,7 +78,7 @@ export const normalizeEvent = <Event extends ReturnedEvent>(event: Event): Event
           .filter(([name, value]) => value !== null || keepsNull(name, event))
           .map(([name, value]: [string, unknown]) => {
             if (name === "after" && Array.isArray(value)) return [name, value.map(toId)];
-            if (isSection(name)) return [name, value ?? undefined];
+            if (isSection(name)) return [name, value === null ? {} : value];
             return [name, isIdField(name) ? toId(value ?? undefined) : value];
           }),
       ) as unknown as Event)

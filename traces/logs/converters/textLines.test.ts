@@ -52,7 +52,7 @@ const VALUES: readonly ((x: unknown, log: string) => object)[] = [
   (x, log) => ({ args: { log, x } }),
   (x) => ({ state: { x } }),
   (x) => ({ state: x === undefined ? undefined : { x } }),
-  (x, log) => ({ args: { log }, state: x === undefined ? null : { x } }),
+  (x, log) => ({ args: { log }, state: x === undefined ? undefined : { x } }),
   (x) => ({ before: { x: withFields({ x, to: "a" }) } }),
   (x) => ({ args: { m: new Set([withFields({ x, to: "a" })]) } }),
   (x) => ({ state: atKey("a", { x }) }),
@@ -63,6 +63,7 @@ const VALUES: readonly ((x: unknown, log: string) => object)[] = [
 const EMPTY_VALUES: typeof VALUES = [
   (x) => ({ args: { ...(x !== undefined && { x }) } }),
   (x) => ({ args: {}, state: x === undefined ? {} : { x } }),
+  (x) => ({ state: x === undefined ? null : { x } }),
 ];
 
 /** What may precede the lines in question. Each gives the step `Start`. */
@@ -148,7 +149,7 @@ describe.each([
       ? readLog(files, { spec: "S", fromLog })
       : readRunLogs(files, { spec: "S", fromLog, fromRun: (all) => all }));
     expect(result).toMatchObject({
-      problems: [{ code: "CFG095", repair: expect.stringContaining("parseExactJson") }],
+      problems: [{ code: "CFG095", repair: expect.stringContaining("parseExactJson") as unknown }],
     });
   });
 });

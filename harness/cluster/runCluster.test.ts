@@ -303,9 +303,10 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
     test("a response after the timeout is ignored", async () => {
       const { doubts, trace } = await run("run 50", {
         timeout: 20,
-        operation: async ({ trace: history, id }) => {
+        operation: async ({ trace: history, id, signal }) => {
           const write = history.begin("Write", { v: id });
-          await sleep(30);
+          await once(signal, "abort");
+          await sleep(1);
           write.hadNoEffect();
         },
       });

@@ -2,6 +2,9 @@
 export const NEWER_TLC_FIX =
   "Run `npx tla-conformance doctor --install-tlc` to get a newer TLC and its CommunityModules, and omit any --tla2tools.";
 
+/** The newest build of TLC with which the tests have passed, and up to which its fixes have been checked. */
+export const NEWEST_TESTED_TLC = "the build of 31 December 2026 (commit 769571936 of tlaplus/tlaplus)";
+
 export const PROXY_HINT = "If this machine is behind a proxy, set HTTPS_PROXY.";
 
 /** The well-known modules that TLC 1.7 does not include, by where they come from. */

@@ -3,7 +3,7 @@ import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import { packageFile, type Environment } from "../common/files.ts";
 import { joinNames } from "../common/text.ts";
-import { NEWER_TLC_FIX } from "./advice.ts";
+import { NEWEST_TESTED_TLC } from "./advice.ts";
 import { RELEASES } from "./install/releases.ts";
 import { describeError, readJarEntry, TLC_CLASS, type Jar } from "./jar.ts";
 import { type Java, memoryProblem, readCachedJson, writeCachedJson } from "./java.ts";
@@ -104,6 +104,10 @@ export const probeUnpatched = async (build: TlcBuild, host: Host): Promise<reado
 export const formatIssues = (issues: readonly number[]): string =>
   `tlaplus ${issues.map((issue) => `#${issue}`).join(", ")}`;
 
+const OTHER_BUILD_FIX =
+  `The newest TLC that is known to work is ${NEWEST_TESTED_TLC}. ` +
+  "Update tla-conformance, or use the included TLC: omit --tla2tools, TLA2TOOLS_JAR and tlc.lock.json.";
+
 const BANNER = /\bVersion (.+)$/m;
 
 /** The last line that Conf_IntegerProbe.tla prints. */
@@ -129,7 +133,7 @@ const probe = async (
   const bugs = bugsIn(alone);
   if (bugs.length > 0) {
     const message = `this build of TLC evaluates some expressions incorrectly, and cannot be patched: ${formatIssues(bugs)}`;
-    return failure({ code: "JAR008", file: jar.path, message, repair: NEWER_TLC_FIX });
+    return failure({ code: "JAR008", file: jar.path, message, repair: OTHER_BUILD_FIX });
   }
   const isRepeatable = probeValues(resident) === expected.repeat(2);
   const supportsResidentJvm =
@@ -191,8 +195,7 @@ const incompatibleProblem = (jar: Jar, missing: readonly string[]): Problem => (
   code: "JAR009",
   file: jar.path,
   message: `this build of TLC is not compatible with tla-conformance: it lacks ${joinNames(missing, 3)}`,
-  repair:
-    "Update tla-conformance, or use the included TLC: omit --tla2tools, TLA2TOOLS_JAR and tlc.lock.json.",
+  repair: OTHER_BUILD_FIX,
 });
 
 const startFailedProblem = (jar: Jar, reason: string): Problem => ({

@@ -27,6 +27,7 @@ import {
   KEY_PATCH,
   UNION_PATCHES,
   WHOLE_CFG_PATCH,
+  type Patch,
 } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
 import { listStatefulClasses, STATEFUL_CLASSES_ENTRY } from "./resident/statefulClasses.ts";
@@ -55,21 +56,25 @@ export interface SupportJar {
 }
 
 /** Part of the cache key. Increment it if the same inputs lead to a different jar. */
-const FORMAT = 5;
+const FORMAT = 6;
 
 /** The patches that are neither for a bug of TLC nor for its own integers. */
 const OTHER_PATCHES = [
   ...JSON_PATCHES,
-  ...LOADING_PATCHES,
   OVERRIDES_PATCH,
   OBSERVER_PATCH,
   NO_PORTS_PATCH,
   WHOLE_CFG_PATCH,
   CONTROL_CHARACTERS_PATCH,
   ...SYMMETRY_PATCHES,
-  ...COVERAGE_PATCHES,
-  ...UNION_PATCHES,
-  KEY_PATCH,
+];
+
+/** The groups of patches that only save time. A build gets all of a group, or does without it. */
+const OPTIMIZATIONS: readonly (readonly Patch[])[] = [
+  LOADING_PATCHES,
+  COVERAGE_PATCHES,
+  UNION_PATCHES,
+  [KEY_PATCH],
 ];
 
 /**
@@ -83,7 +88,7 @@ export const findSupportJar = async (
 ): Promise<SupportJar> => {
   const inputs = [...jarFiles(jar).map((file) => file.sha256), sha256(await readFile(bundledJarPath()))];
   const patches = [...PATCHES, ...(allowsLargeIntegers ? INTEGER_PATCHES : []), ...OTHER_PATCHES];
-  const digest = digestOf(inputs, patches, [...EFFECTS], packageVersion(), FORMAT);
+  const digest = digestOf(inputs, patches, OPTIMIZATIONS, [...EFFECTS], packageVersion(), FORMAT);
   // Caches that link to one directory also share the class archive, which is valid for one path of the jar.
   const directory = realPath(path.join(realPath(cacheDirectory), "support"));
   const file = path.join(directory, `support-${digest.slice(0, 16)}.jar`);
@@ -167,8 +172,9 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
     applyPatches(INTEGER_PATCHES, classes).applied.length === INTEGER_PATCHES.length &&
     ownClasses.every((file) => !needsIntegerPatches(file) || findLinkageErrors(file, classes).length === 0);
   const bugs = applyPatches(PATCHES, classes);
+  const optimizations = OPTIMIZATIONS.filter((group) => isUsable(group, classes)).flat();
   const integers = applyPatches(
-    [...(hasLargeIntegers ? INTEGER_PATCHES : []), ...OTHER_PATCHES],
+    [...(hasLargeIntegers ? INTEGER_PATCHES : []), ...optimizations, ...OTHER_PATCHES],
     withClasses(classes, bugs.classes),
   );
   const included = ownClasses.filter(({ name }) => hasLargeIntegers || !PATCHED_ONLY_CLASSES.test(name));
@@ -180,10 +186,10 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
   for (const [name, text] of await readCorrectedNaturals(jar)) entries.set(name, text);
   if (hasLargeIntegers) entries.set(INTEGERS_ENTRY, Buffer.alloc(0));
   const issues = [...new Set(bugs.applied.map(({ issue }) => issue))];
+  const unused = unusedFilters([...PATCHES, ...OPTIMIZATIONS.flat()], [...bugs.applied, ...optimizations]);
   const linkage = checkLinkage(
-    included.filter((file) => !needsIntegerPatches(file)),
+    included.filter((file) => !needsIntegerPatches(file) && !unused.has(outerClassOf(file.name))),
     withClasses(originals, included),
-    issues,
   );
   // Without this patch, nothing would refuse I/O.
   if (classes.has(OBSERVER_PATCH.className) && !integers.applied.includes(OBSERVER_PATCH))
@@ -196,6 +202,30 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
     ...linkage,
   };
 };
+
+const outerClassOf = (name: string): string => name.replace(/\$.*/, "");
+
+/** Whether all patches of a group apply to a build, and their filters link with it. */
+const isUsable = (group: readonly Patch[], classes: ReadonlyMap<string, ClassFile>): boolean => {
+  const filters = new Set(group.map(({ filter }) => filter.className));
+  return (
+    applyPatches(group, classes).applied.length === group.length &&
+    classes
+      .values()
+      .every((file) => !filters.has(outerClassOf(file.name)) || findLinkageErrors(file, classes).length === 0)
+  );
+};
+
+/**
+ * Returns the classes of filters that a build need not link with. The filter for a bug that a build has fixed may use
+ * members that the fix removed. The evaluator calls some filters itself, and those are in its own packages.
+ */
+const unusedFilters = (patches: readonly Patch[], applied: readonly Patch[]): ReadonlySet<string> =>
+  new Set(
+    patches
+      .filter((patch) => !applied.includes(patch) && TLC_PACKAGES.test(patch.filter.className))
+      .map(({ filter }) => filter.className),
+  );
 
 /** Whether a class has code that runs only with the patches for integers, so that a build need not link with it. */
 const needsIntegerPatches = ({ name }: ClassFile): boolean =>
@@ -212,17 +242,9 @@ export const buildIntegerJar = async (jar: Jar, note: string): Promise<Buffer> =
   return writeZip(new Map([[INTEGERS_ENTRY, Buffer.from(note)], ...toEntries(files)]));
 };
 
-const checkLinkage = (
-  ownClasses: readonly ClassFile[],
-  classes: ReadonlyMap<string, ClassFile>,
-  issues: readonly number[],
-) => {
+const checkLinkage = (usedClasses: readonly ClassFile[], classes: ReadonlyMap<string, ClassFile>) => {
   // The probe reports a jar that does not contain a TLC at all.
   if (!classes.has("tlc2/TLC")) return { missingMembers: [], missingForResident: [] };
-  // The filter for a bug that a build has fixed may use members that the fix removed.
-  const usedClasses = ownClasses.filter(({ name }) =>
-    PATCHES.every(({ issue, filter }) => filter.className !== name || issues.includes(issue)),
-  );
   const residentClasses = new Set(["conformance/resident/Resident"]);
   for (const name of residentClasses)
     for (const { owner } of classes.get(name)?.references() ?? [])

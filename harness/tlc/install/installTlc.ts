@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { failure, success, type Result } from "../../../traces/problem.ts";
+import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { cacheDirectory } from "../../common/files.ts";
 import { sha256 } from "../cache/store.ts";
 import { describeError } from "../jar.ts";
@@ -59,14 +59,7 @@ export const installTlc = async (
     await storeJar(tla2tools, tlc.bytes);
     await storeJar(cachedJarPath(cacheDirectory(env), pins, modulesName), modules.bytes);
     const toolchain = await findToolchain({ env, progress, tla2tools });
-    if (!toolchain.ok)
-      return failure(
-        ...toolchain.problems.map((problem) =>
-          problem.code.startsWith("JAR")
-            ? unavailableProblem(`${tlc.pin.from}: ${problem.message}`)
-            : problem,
-        ),
-      );
+    if (!toolchain.ok) return failure(...toolchain.problems.map((problem) => aboutSource(problem, tlc.pin)));
     const mismatch = await tryCommunityModules(toolchain.value);
     if (mismatch !== undefined) {
       const message = `${modules.pin.from} does not work with TLC ${toolchain.value.jar.version ?? ""}: ${mismatch}`;
@@ -82,6 +75,13 @@ export const installTlc = async (
   } catch (error) {
     return failure(unavailableProblem(describeError(error)));
   }
+};
+
+/** Names the source of a jar in place of its copy in the cache. Only a damaged jar may be the fault of the download. */
+const aboutSource = (problem: Problem, { from }: Pin): Problem => {
+  if (!problem.code.startsWith("JAR")) return problem;
+  const message = `${from}: ${problem.message}`;
+  return problem.code === "JAR002" ? unavailableProblem(message) : { ...problem, file: undefined, message };
 };
 
 /** Returns a mirror as the lock file in a directory records it. */

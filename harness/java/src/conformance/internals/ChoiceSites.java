@@ -22,7 +22,6 @@ import tla2sany.semantic.StringNode;
 import tlc2.tool.TLCState;
 import tlc2.tool.coverage.CostModel;
 import tlc2.tool.impl.Tool;
-import tlc2.tool.impl.WorkerValue;
 import tlc2.util.Context;
 import tlc2.value.impl.OpValue;
 import tlc2.value.impl.Value;
@@ -271,8 +270,9 @@ final class ChoiceSites {
     return choices.end() || choices.results.lastingGap != null;
   }
 
+  /** The evaluator has one worker, so TLC keeps no copies of the value. */
   private Value cachedValue(SemanticNode definition) {
-    Object value = WorkerValue.mux(definition.getToolObject(tool.getId()));
+    Object value = definition.getToolObject(tool.getId());
     return value instanceof Value && !(value instanceof OpValue) ? (Value) value : null;
   }
 

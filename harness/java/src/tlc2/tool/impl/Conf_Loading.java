@@ -3,19 +3,20 @@ package tlc2.tool.impl;
 import static tlc2.value.impl.Conf_Override.field;
 
 import conformance.internals.Failure;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import tla2sany.semantic.AssumeNode;
 import tla2sany.semantic.ExprNode;
-import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tlc2.TLCGlobals;
+import tlc2.tool.TLCState;
+import tlc2.tool.coverage.CostModel;
+import tlc2.util.Context;
 import tlc2.util.Vect;
+import tlc2.value.IValue;
 import util.ToolIO;
 
 /**
@@ -47,37 +48,25 @@ public final class Conf_Loading {
     return processor;
   }
 
-  public static boolean isLoading(OpDefEvaluator evaluator, SemanticNode symbol, OpDefNode definition) {
-    return isLoading(evaluator, definition.getBody());
-  }
-
-  public static Object evaluate(OpDefEvaluator evaluator, SemanticNode symbol, OpDefNode definition) throws Throwable {
-    Method original = WorkerValue.class.getMethod("demux", OpDefEvaluator.class, SemanticNode.class, OpDefNode.class);
-    return evaluateIfUsed(definition.getBody(), original, evaluator, symbol, definition);
-  }
-
-  // TLC 1.8 passes only the body.
-  public static boolean isLoading(OpDefEvaluator evaluator, ExprOrOpArgNode body) {
+  public static boolean isLoading(Tool tool, SemanticNode body, Context context, TLCState state, CostModel costs) {
     return used != null && !isEvaluating;
   }
 
-  public static Object evaluate(OpDefEvaluator evaluator, ExprOrOpArgNode body) throws Throwable {
-    Method original = WorkerValue.class.getMethod("demux", OpDefEvaluator.class, ExprOrOpArgNode.class);
-    return evaluateIfUsed(body, original, evaluator, body);
-  }
-
   /** If this throws, TLC leaves the definition to be evaluated wherever it is applied. */
-  private static Object evaluateIfUsed(SemanticNode body, Method original, Object... arguments) throws Throwable {
+  public static IValue evaluateIfUsed(Tool tool, SemanticNode body, Context context, TLCState state, CostModel costs) {
     if (!used.contains(body)) throw new IllegalStateException("the definition is not used");
     OpDefNode definition = used.definitionOf(body);
     String formula = definition == null ? null : describe(definition.getName().toString(), definition.getSource());
     print(LOADING, formula);
     isEvaluating = true;
     try {
-      return original.invoke(null, arguments);
-    } catch (InvocationTargetException wrapper) {
-      if (Failure.isOutOfMemory(wrapper.getCause())) print(OUT_OF_MEMORY, formula);
-      throw wrapper.getCause();
+      IValue value = tool.eval(body, context, state, costs);
+      // TLC does this next, and it may take longer than the evaluation.
+      value.deepNormalize();
+      return value;
+    } catch (RuntimeException | Error failure) {
+      if (Failure.isOutOfMemory(failure)) print(OUT_OF_MEMORY, formula);
+      throw failure;
     } finally {
       isEvaluating = false;
       if (formula != null) print(LOADING, "");

@@ -2,18 +2,19 @@ package tlc2.tool.impl;
 
 import static tlc2.value.impl.Conf_Override.field;
 
-import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
-import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SymbolNode;
+import tlc2.tool.TLCState;
+import tlc2.tool.coverage.CostModel;
 import tlc2.util.Context;
+import tlc2.value.IValue;
 
 /**
  * #648: after `C <- Def` in the cfg, each use of C evaluates Def again. If Def is random, this filter evaluates it once,
@@ -59,7 +60,7 @@ public final class Conf_RandomOverrides {
     if (node != null && node.getToolObject(toolId) instanceof OpDefNode) overridden.add(node);
   }
 
-  private void fixValue(Object meaning) throws ReflectiveOperationException {
+  private void fixValue(Object meaning) {
     if (!(meaning instanceof OpDefNode)) return;
     OpDefNode definition = (OpDefNode) meaning;
     if (definition.getArity() > 0 || definition.getLevel() > 0 || !visited.add(definition)) return;
@@ -70,12 +71,13 @@ public final class Conf_RandomOverrides {
       if (isGlobal(symbol)) fixValue(tool.lookup(symbol, Context.Empty, false));
     }
     try {
-      Object value = evaluate(definition);
+      IValue value = tool.eval(definition.getBody(), Context.Empty, TLCState.Empty, CostModel.DO_NOT_RECORD);
+      value.deepNormalize();
       definition.setToolObject(toolId, value);
       for (SemanticNode node : overridden) {
         if (node.getToolObject(toolId) == definition) node.setToolObject(toolId, value);
       }
-    } catch (InvocationTargetException failure) {
+    } catch (RuntimeException | VirtualMachineError failure) {
       // TLC reports the error when it evaluates the definition itself.
     }
   }
@@ -90,16 +92,5 @@ public final class Conf_RandomOverrides {
   /** A definition in a LET or in an instantiated module may depend on its context. */
   private boolean isGlobal(SymbolNode symbol) {
     return !(symbol instanceof OpDefNode) || root.getOpDef(symbol.getName()) == symbol;
-  }
-
-  /** The builds differ in the parameters of this method. */
-  private Object evaluate(OpDefNode definition) throws ReflectiveOperationException {
-    try {
-      return WorkerValue.class.getMethod("demux", OpDefEvaluator.class, OpDefNode.class).invoke(null, tool, definition);
-    } catch (NoSuchMethodException newerBuild) {
-      return WorkerValue.class
-        .getMethod("demux", OpDefEvaluator.class, ExprOrOpArgNode.class)
-        .invoke(null, tool, definition.getBody());
-    }
   }
 }

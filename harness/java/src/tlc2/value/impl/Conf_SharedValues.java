@@ -36,9 +36,12 @@ public final class Conf_SharedValues {
   /** The copy of a shared function that this thread lists. */
   private static final ThreadLocal<FcnLambdaValue> PRIVATE_COPY = new ThreadLocal<>();
   private static boolean isDistributedWorkerPrepared;
+  /** False in a build that has the upstream fix. It need not have the members that this class uses. */
+  private static boolean isPatched;
 
   /** Forgets the previous spec of a resident JVM. */
   public static SpecProcessor forgetSharedValues(SpecProcessor processor) {
+    isPatched = true;
     LAZY_EXPRESSIONS.clear();
     return processor;
   }
@@ -73,6 +76,7 @@ public final class Conf_SharedValues {
 
   /** Prepares the arguments of the actions and properties, and the constant values of which there is only one copy. */
   public static void shareSpec(Tool tool) {
+    if (!isPatched) return;
     List<Object> roots = new ArrayList<>();
     for (Action[] formulas : List.of(tool.getActions(), tool.getInvariants(), tool.getImpliedActions())) {
       for (Action formula : formulas) roots.add(formula.con);

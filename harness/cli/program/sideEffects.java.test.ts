@@ -58,7 +58,9 @@ test("an event that reaches I/O is refused at its line, and other traces are val
   }));
   const { report, reportFor } = await validateFixture(traces, "Effects");
   expect(refusalsIn(report)).toEqual(["TRC072 1:4", "TRC072 2:3"]);
-  expect(reportFor("0").verdict).toBe("conforms");
+  // The Java code of the CommunityModules replaces that of the fixture, and finds no file to read.
+  const hasRealIo = toolchain.ok && toolchain.value.jar.support.modules.includes("IOUtils");
+  expect(reportFor("0").verdict).toBe(hasRealIo ? "inconclusive" : "conforms");
 });
 
 /** Each operator appends its operands to the file `calls`. */

@@ -3,6 +3,7 @@ import path from "node:path";
 import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { fixtureFile, withTempDir, createTestSession } from "../../check/fixtures/validate.ts";
+import { isOldBuild } from "../../tlc/patches/fixtures/checkModule.ts";
 import { checkModels, type ModelCheckRequest } from "./checkModels.ts";
 import type { ModelReport } from "./modelReport.ts";
 
@@ -166,8 +167,12 @@ Leaves == <>(x = 1)`;
     body,
     sections.map((section) => `SPECIFICATION Spec ${section}`),
   );
-  expect(models.map(({ verdict }) => verdict)).toEqual([null, "conforms", "diverges"]);
-  expect(errors).toMatchObject([{ code: "CFG045" }]);
+  // The current TLC refuses such a spec itself.
+  const isRefused = !isOldBuild;
+  expect(models.map(({ verdict }) => verdict)).toEqual(
+    isRefused ? [null, null, null] : [null, "conforms", "diverges"],
+  );
+  expect(errors[0]).toMatchObject({ code: isRefused ? "SPC038" : "CFG045" });
 });
 
 describe("a cfg with generated text between its words", () => {

@@ -20,7 +20,7 @@ const UNIONS = [
   "UNION {[s -> T] : s \\in SUBSET K}",
   "Known",
   "Partial(K, T)",
-  "UNION {[s -> T] : s \\in SUBSET K \\ {{}}}",
+  "UNION {[s -> T] : s \\in (SUBSET K) \\ {{}}}",
   "UNION {[s -> T] : s \\in {d \\in SUBSET K : Cardinality(d) # 2}}",
   "UNION {[s -> s] : s \\in SUBSET K}",
   "UNION {{g \\in [s -> T] : IsInjective(g)} : s \\in SUBSET K}",

@@ -84,7 +84,7 @@ const withPlainTlc = async <T>(callback: () => Promise<T>): Promise<T> => {
 const normalize = (text: string): string =>
   text
     .replaceAll(
-      /^(?:File does not exist|Running |Progress\(|Finished in |Parsing file |\s*based on the actual|\tat ).*\n/gm,
+      /^(?:File does not exist|TLC2 Version |Running |Progress\(|Finished in |Parsing file |\s*based on the actual|\tat ).*\n/gm,
       "",
     )
     .replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/g, "")

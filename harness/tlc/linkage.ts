@@ -15,7 +15,7 @@ export const findLinkageErrors = (user: ClassFile, classes: Classes): readonly s
     .filter((reference) => TLC_PACKAGES.test(reference.owner) && !canResolve(reference, user, classes))
     .map(({ owner, member }) => javaName(owner, member?.name));
 
-const javaName = (owner: string, member?: string): string =>
+export const javaName = (owner: string, member?: string): string =>
   owner.replaceAll("/", ".") + (member === undefined ? "" : `.${member}`);
 
 /** Returns the names of a class and of all its supertypes, as far as they are known. */

@@ -8,6 +8,7 @@ import { RELEASES } from "./install/releases.ts";
 import { describeError, readJarEntry, TLC_CLASS, type Jar } from "./jar.ts";
 import { type Java, memoryProblem, readCachedJson, writeCachedJson } from "./java.ts";
 import { CODE, isError, readMessages } from "./messages.ts";
+import type { Issue } from "./patches/patch.ts";
 import {
   bundledJarPath,
   bundledSpecProgram,
@@ -95,14 +96,14 @@ export const prepareBuild = async (
 };
 
 /** Returns the known evaluation bugs that occur in a jar without the patches, or undefined if TLC fails. */
-export const probeUnpatched = async (build: TlcBuild, host: Host): Promise<readonly number[] | undefined> => {
+export const probeUnpatched = async (build: TlcBuild, host: Host): Promise<readonly Issue[] | undefined> => {
   const unpatched = { ...build, support: { ...build.support, path: bundledJarPath() } };
   const run = await runAlone(unpatched, host, "Probe", TLC_WITHOUT_PORTS);
   return run.status === 0 ? bugsIn(run) : undefined;
 };
 
-export const formatIssues = (issues: readonly number[]): string =>
-  `tlaplus ${issues.map((issue) => `#${issue}`).join(", ")}`;
+export const formatIssues = (issues: readonly Issue[]): string =>
+  `tlaplus ${issues.map((issue) => (typeof issue === "number" ? `#${issue}` : issue)).join(", ")}`;
 
 const OTHER_BUILD_FIX =
   `The newest TLC that is known to work is ${NEWEST_TESTED_TLC}. ` +
@@ -144,8 +145,10 @@ const probe = async (
   return success({ version: version.trim(), supportsResidentJvm });
 };
 
-const bugsIn = ({ stdout }: ProgramRun): readonly number[] =>
-  [...stdout.matchAll(/^<<"bug", (\d+)>>/gm)].map(([, issue]) => Number(issue));
+const bugsIn = ({ stdout }: ProgramRun): readonly Issue[] =>
+  [...stdout.matchAll(/^<<"bug", (?:(\d+)|"(\w+)")>>/gm)].map(
+    ([, number, commit]) => commit ?? Number(number),
+  );
 
 const probeValues = ({ stdout }: ProgramRun): string =>
   (stdout.match(/^<< ?"(?:bug|order)",[^]*?>>/gm) ?? []).join("");

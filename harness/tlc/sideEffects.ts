@@ -1,4 +1,4 @@
-import type { Patch } from "./patches/patches.ts";
+import type { Patch } from "./patches/patch.ts";
 
 /**
  * What an operator that TLC may evaluate in Java depends on or changes, apart from its operands. `unverified` means

@@ -14,8 +14,10 @@ import {
 } from "./integers/integerPatches.ts";
 import { JAR_MODULE_PATH, jarFiles, type Jar } from "./jar.ts";
 import { readCachedJson, writeCachedJson } from "./java.ts";
-import { findLinkageErrors, TLC_PACKAGES } from "./linkage.ts";
+import { findLinkageErrors, javaName, TLC_PACKAGES } from "./linkage.ts";
 import { isClassFile, parseClassFile, type ClassFile } from "./patches/classFile.ts";
+import { REQUIRED_PATCHES } from "./patches/evaluatorPatches.ts";
+import type { Issue, Patch } from "./patches/patch.ts";
 import {
   applyPatches,
   CONTROL_CHARACTERS_PATCH,
@@ -27,7 +29,6 @@ import {
   KEY_PATCH,
   UNION_PATCHES,
   WHOLE_CFG_PATCH,
-  type Patch,
 } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
 import { listStatefulClasses, STATEFUL_CLASSES_ENTRY } from "./resident/statefulClasses.ts";
@@ -44,7 +45,7 @@ export interface SupportJar {
   /** Identifies all Java code of a run: TLC, the CommunityModules next to it and this jar. */
   readonly digest: string;
   /** The upstream issues that the patches work around. */
-  readonly patchedIssues: readonly number[];
+  readonly patchedIssues: readonly Issue[];
   /** False if the patches for integers do not work with this build. It then refuses integers outside 32 bits. */
   readonly hasLargeIntegers: boolean;
   /** The TLA+ modules in the jars of TLC and the CommunityModules. */
@@ -185,15 +186,17 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
   entries.set("xml-encodings.properties", Buffer.alloc(0));
   for (const [name, text] of await readCorrectedNaturals(jar)) entries.set(name, text);
   if (hasLargeIntegers) entries.set(INTEGERS_ENTRY, Buffer.alloc(0));
-  const issues = [...new Set(bugs.applied.map(({ issue }) => issue))];
+  const issues = [...new Set(bugs.applied.flatMap(({ issue, alsoFixes = [] }) => [issue, ...alsoFixes]))];
   const unused = unusedFilters([...PATCHES, ...OPTIMIZATIONS.flat()], [...bugs.applied, ...optimizations]);
   const linkage = checkLinkage(
     included.filter((file) => !needsIntegerPatches(file) && !unused.has(outerClassOf(file.name))),
     withClasses(originals, included),
   );
-  // Without this patch, nothing would refuse I/O.
-  if (classes.has(OBSERVER_PATCH.className) && !integers.applied.includes(OBSERVER_PATCH))
-    linkage.missingMembers = [...linkage.missingMembers, "tlc2.tool.impl.SpecProcessor.processConstantDefns"];
+  // Without the observer, nothing would refuse I/O.
+  const unapplied = [OBSERVER_PATCH, ...REQUIRED_PATCHES].filter(
+    (patch) => classes.has("tlc2/tool/impl/Tool") && ![...bugs.applied, ...integers.applied].includes(patch),
+  );
+  linkage.missingMembers = [...new Set([...linkage.missingMembers, ...unapplied.map(patchedMethod)])];
   return {
     bytes: writeZip(entries),
     patchedIssues: issues,
@@ -202,6 +205,9 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
     ...linkage,
   };
 };
+
+const patchedMethod = ({ className, methods: [method = ""] }: Patch): string =>
+  javaName(className, method.replace(/\(.*/, ""));
 
 const outerClassOf = (name: string): string => name.replace(/\$.*/, "");
 
@@ -225,7 +231,7 @@ const unusedFilters = (patches: readonly Patch[], applied: readonly Patch[]): Re
     patches
       .filter((patch) => !applied.includes(patch) && TLC_PACKAGES.test(patch.filter.className))
       .map(({ filter }) => filter.className),
-  );
+  ).difference(new Set(REQUIRED_PATCHES.map(({ filter }) => filter.className)));
 
 /** Whether a class has code that runs only with the patches for integers, so that a build need not link with it. */
 const needsIntegerPatches = ({ name }: ClassFile): boolean =>

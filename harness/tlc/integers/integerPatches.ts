@@ -1,5 +1,5 @@
 import type { Filter } from "../patches/classFile.ts";
-import type { Patch } from "../patches/patches.ts";
+import type { Patch } from "../patches/patch.ts";
 
 // README.md argues why each patch is correct.
 

@@ -104,6 +104,7 @@ describe("integers outside 32 bits", () => {
     ["TLCSet(2^32 + 1, 0)", /TLCSet.*4294967297/],
     ['2^64 + "a" > 0', /second argument of \+ should be an integer/],
     ['2^64 = "a"', /equality of integer 18446744073709551616/],
+    ["7 \\div (-2) = -4", /second argument of \\+div should be a positive number/],
     ["2^64 \\div 0 = 0", /second argument of \\+div is 0/],
     ["1 % -(2^64) = 0", /positive number/],
   ])("fail in %s", { tags: "nightly" }, async (formula, message) => {

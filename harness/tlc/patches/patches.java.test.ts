@@ -317,7 +317,17 @@ Moves == [][x' # x]_x`;
     { tags: "nightly" },
     async () => {
       const { java, jar } = patched();
-      expect(await probeUnpatched(jar, { java, env: process.env })).toEqual([1145, 1302, 726, 725, 1407]);
+      expect(await probeUnpatched(jar, { java, env: process.env })).toEqual([
+        1145,
+        1302,
+        726,
+        725,
+        1407,
+        1515,
+        1532,
+        "ec64e6925",
+        899,
+      ]);
       expect(await check(LARGE_PROPERTY, "SPECIFICATION Spec PROPERTY Live", unpatched())).toEqual({
         kind: "finished",
       });

@@ -1,9 +1,9 @@
 package conformance.internals;
 
-import java.lang.reflect.Field;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import tla2sany.semantic.SemanticNode;
+import tlc2.tool.impl.Conf_Contexts;
 import tlc2.util.Context;
 import tlc2.value.impl.LazyValue;
 import tlc2.value.impl.Value;
@@ -13,11 +13,6 @@ import tlc2.value.impl.Value;
  * variables. If two evaluations of an expression on one path have the same hash, TLC has merely repeated a call.
  */
 final class CallOrigin {
-
-  /** Only some builds of TLC have methods that read these fields. */
-  private static final Field NAME = fieldOf("name"),
-    VALUE = fieldOf("value"),
-    NEXT = fieldOf("next");
 
   private final ChoiceSites sites;
   private final Map<Context, Long> hashes = new IdentityHashMap<>();
@@ -29,15 +24,11 @@ final class CallOrigin {
   long hashOf(Context context) {
     if (context == null || context == Context.Empty) return 0;
     if (hashes.containsKey(context)) return hashes.get(context);
-    try {
-      SemanticNode name = (SemanticNode) NAME.get(context);
-      long hash = hashOf((Context) NEXT.get(context));
-      if (name != null) hash = Cells.mix(Cells.mix(hash + name.getUid()) + hashOf(name, VALUE.get(context)));
-      hashes.put(context, hash);
-      return hash;
-    } catch (IllegalAccessException error) {
-      throw new IllegalStateException(error);
-    }
+    SemanticNode name = Conf_Contexts.nameOf(context);
+    long hash = hashOf(Conf_Contexts.restOf(context));
+    if (name != null) hash = Cells.mix(Cells.mix(hash + name.getUid()) + hashOf(name, Conf_Contexts.valueOf(context)));
+    hashes.put(context, hash);
+    return hash;
   }
 
   private long hashOf(SemanticNode name, Object binding) {
@@ -52,15 +43,5 @@ final class CallOrigin {
     return isBranch != null && binding instanceof Value
       ? Cells.hash((Value) binding)
       : sites.choices.results.unknownOrigin();
-  }
-
-  private static Field fieldOf(String name) {
-    try {
-      Field field = Context.class.getDeclaredField(name);
-      field.setAccessible(true);
-      return field;
-    } catch (NoSuchFieldException error) {
-      throw new IllegalStateException("this build of TLC represents contexts in an unknown way", error);
-    }
   }
 }

@@ -72,7 +72,8 @@ public class Bags {
   }
 
   public static Value BagIn(Value element, Value bag) {
-    return bool(copies(element, function(bag, "BagIn")).signum() > 0);
+    for (Value key : function(bag, "BagIn").getDomainAsValues()) if (element.equals(key)) return BoolValue.ValTrue;
+    return BoolValue.ValFalse;
   }
 
   public static Value CopiesIn(Value element, Value bag) {

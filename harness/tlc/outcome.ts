@@ -278,8 +278,13 @@ export const parseCounterexample = (
   for (const message of laterMessages) {
     if (message.code === CODE.state || message.code === CODE.stateWithoutAction)
       states.push(parseState(message));
-    else if (message.code === CODE.stuttering) lassoTo = "stuttering";
-    else if (message.code === CODE.backToState) lassoTo = Number.parseInt(message.text);
+    else if (message.code === CODE.stuttering) {
+      // The message has the number of the state after the start of the cycle. If later states have been printed, the
+      // last one repeats that start, and TLC has taken the cycle for stuttering (tlaplus#1559).
+      const cycleStart = Number.parseInt(message.text) - 1;
+      lassoTo = cycleStart < states.length ? cycleStart : "stuttering";
+      if (lassoTo === cycleStart) states.pop();
+    } else if (message.code === CODE.backToState) lassoTo = Number.parseInt(message.text);
     else if (message.severity === "error" && !COUNTEREXAMPLE_HEADERS.includes(message.code)) break;
   }
   return { states, lassoTo };

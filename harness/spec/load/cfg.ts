@@ -1,5 +1,6 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { findUnclosedComment, withoutComments } from "../../tlc/comments.ts";
+import { unescapeTlaString } from "../values/valueParser.ts";
 
 /**
  * One entry of the CONSTANTS section: `name = value` or `name <- operator`, optionally for one module, as in
@@ -21,7 +22,7 @@ export interface CfgConstant {
 export interface Cfg {
   readonly file: string;
   readonly text: string;
-  /** All names and strings in the file. */
+  /** All names and strings in the file, the strings with their escape sequences resolved. */
   readonly names: readonly string[];
   readonly constants: readonly CfgConstant[];
   readonly specification: string | null;
@@ -308,7 +309,7 @@ const isAssignment = ({ kind, text }: CfgToken): boolean =>
 /** Returns the name or the string content of a token, or nothing for other tokens. */
 const namesOfToken = ({ kind, text }: CfgToken): readonly string[] => {
   if (kind === "name") return [text];
-  return kind === "string" ? [text.slice(1, -1)] : [];
+  return kind === "string" ? [unescapeTlaString(text.slice(1, -1))] : [];
 };
 
 /** Finds text that hides entries from TLC, or that is hard to see in another error message. */

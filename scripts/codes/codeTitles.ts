@@ -27,7 +27,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [meaning: string, rem
   CFG042: ["The cfg lists no invariants.", "Add INVARIANT lines."],
   CFG043: ["The cfg omits definitions that look like invariants."],
   CFG044: ["The subscript of `[][Next]_v` omits variables, so an event without an action may change them."],
-  CFG045: ["The SPECIFICATION has a conjunct such as `[]P`, which model checking does not enforce."],
+  CFG045: ["The SPECIFICATION has a conjunct such as `[]P` or `<>P`, which a finite counterexample may contradict."],
   CFG046: ["A deadline is invalid."],
   CFG050: ["The state graph ignores SYMMETRY or VIEW."],
   CFG051: ["Distributed TLC does not reliably check a section of the cfg."],

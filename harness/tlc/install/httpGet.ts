@@ -16,7 +16,11 @@ const SILENCE_MILLISECONDS = 30_000;
  * Downloads a file through the proxy that the environment names, which Node's `fetch` would ignore. Rejects
  * with the reason, for example if the server does not start to respond within `timeout` milliseconds.
  */
-export const httpGet = async (url: string, timeout: number = SILENCE_MILLISECONDS): Promise<Download> => {
+export const httpGet = async (
+  url: string,
+  timeout: number = SILENCE_MILLISECONDS,
+  maxBytes: number = MAX_JAR_BYTES,
+): Promise<Download> => {
   const [httpProxy, httpsProxy] = [proxyOf("http_proxy"), proxyOf("https_proxy")];
   const agent = new EnvHttpProxyAgent({
     httpProxy,
@@ -26,11 +30,11 @@ export const httpGet = async (url: string, timeout: number = SILENCE_MILLISECOND
     proxyTls: { timeout },
     connectTimeout: timeout,
     bodyTimeout: SILENCE_MILLISECONDS,
-    maxResponseSize: MAX_JAR_BYTES,
+    maxResponseSize: maxBytes,
   });
   return followRedirects(agent, new URL(url), timeout)
     .catch((error: unknown) => {
-      const reason = REASONS[errorCode(error) ?? ""] ?? (errorToString(error) || errorCode(error));
+      const reason = reasons(maxBytes)[errorCode(error) ?? ""] ?? (errorToString(error) || errorCode(error));
       const proxy = (/^https:/i.test(url) && httpsProxy) || httpProxy;
       // Only the host is shown, because the URL of a proxy may contain a password.
       throw new Error(proxy === "" ? reason : `${reason} (the proxy is set to ${new URL(proxy).host})`);
@@ -38,11 +42,11 @@ export const httpGet = async (url: string, timeout: number = SILENCE_MILLISECOND
     .finally(() => agent.destroy());
 };
 
-const REASONS: Readonly<Partial<Record<string, string>>> = {
+const reasons = (maxBytes: number): Readonly<Partial<Record<string, string>>> => ({
   UND_ERR_DESTROYED: "the connection timed out",
   UND_ERR_BODY_TIMEOUT: "the download stalled",
-  UND_ERR_RES_EXCEEDED_MAX_SIZE: `the file is larger than ${MAX_JAR_BYTES} bytes`,
-};
+  UND_ERR_RES_EXCEEDED_MAX_SIZE: `the file is larger than ${maxBytes} bytes`,
+});
 
 /** Like curl, and unlike the library, it accepts `host:port` without a scheme. */
 const proxyOf = (variable: string): string => {

@@ -1,73 +1,93 @@
-import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import http from "node:http";
-import https from "node:https";
-import type { AddressInfo } from "node:net";
-import os from "node:os";
+import { hash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { create } from "tar";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
+import { cacheDirectory, type Environment } from "../../common/files.ts";
+import { fakeJava } from "../fixtures/fakes.ts";
+import { serve } from "../fixtures/server.ts";
 import { findJava } from "../java.ts";
+import { writeZip } from "../zip.ts";
+import { httpGet } from "./httpGet.ts";
 import { installedJavaPaths, installJava } from "./installJava.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "install-java-"));
-const env = { XDG_CACHE_HOME: root, HOME: root, LOCALAPPDATA: root };
-const cache = path.join(root, "tla-conformance");
-let archive = Buffer.alloc(0);
-let checksum = "";
-const requestedUrls: string[] = [];
+vi.mock(import("./httpGet.ts"), { spy: true });
+const original = await vi.importActual<{ httpGet: typeof httpGet }>("./httpGet.ts");
 
-/** A mock of the download server, which serves a redirect, a checksum and an archive. */
-const server = http.createServer((request, response) => {
-  const url = request.url ?? "";
-  requestedUrls.push(url);
-  if (url.startsWith("/v3/binary"))
-    response.writeHead(307, { location: "https://downloads.test/jre.tar.gz" }).end();
-  else response.end(url.endsWith(".sha256.txt") ? `${checksum}  jre.tar.gz` : archive);
+const WINDOWS = { os: "windows", arch: "x64" };
+
+let root = "";
+let env: Environment = {};
+let cache = "";
+beforeEach(() => {
+  root = directoryForTest();
+  env = { XDG_CACHE_HOME: root, HOME: root, LOCALAPPDATA: root };
+  cache = cacheDirectory(env);
+  vi.mocked(httpGet).mockImplementation(original.httpGet);
 });
 
-beforeAll(async () => {
-  const binDirectory = path.join(root, "source", "jdk-25-jre", "bin");
-  mkdirSync(binDirectory, { recursive: true });
-  writeFileSync(path.join(binDirectory, "java"), "#!/bin/sh\necho 'openjdk version \"25.0.5\"' >&2\n", {
-    mode: 0o755,
+/** Sends the downloads to a mock of the API and its file server, and returns the paths that they request. */
+const serveArchive = async (name: string, archive: Buffer, checksum = hash("sha256", archive)) => {
+  const paths: string[] = [];
+  const server = await serve(({ url = "" }, response) => {
+    paths.push(url);
+    if (url.startsWith("/v3/")) response.writeHead(307, { location: `/${name}` }).end();
+    else if (url === `/${name}`) response.writeHead(302, { location: "/asset?signature=1" }).end();
+    else response.end(url === `/${name}.sha256.txt` ? `${checksum}  ${name}\n` : archive);
   });
-  const file = path.join(root, "jre.tar.gz");
-  await create({ gzip: true, file, cwd: path.join(root, "source") }, ["jdk-25-jre"]);
-  archive = readFileSync(file);
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  vi.spyOn(https, "get").mockImplementation(((url: URL, options: object, callback: never) =>
-    http.get(`http://127.0.0.1:${port}${url.pathname}`, options, callback)) as typeof https.get);
-});
-afterAll(() => {
-  vi.restoreAllMocks();
-  server.close();
-  rmSync(root, { recursive: true, force: true });
-});
+  vi.mocked(httpGet).mockImplementation((url, ...limits) =>
+    original.httpGet(server.url + new URL(url).pathname, ...limits),
+  );
+  return paths;
+};
 
 test.skipIf(process.platform === "win32")(
   "installs a JRE only if its checksum matches, and findJava falls back to it",
   async () => {
-    checksum = "0".repeat(64);
+    await fakeJava(path.join(root, "jdk-25-jre", "bin"), 'openjdk version "25.0.5"');
+    const file = path.join(root, "jre.tar.gz");
+    await create({ gzip: true, file, cwd: root }, ["jdk-25-jre"]);
+    await serveArchive("jre.tar.gz", readFileSync(file), "0".repeat(64));
     expect(await installJava(env)).toMatchObject({ ok: false, problems: [{ code: "JAV005" }] });
-    expect(installedJavaPaths(cache, "java")).toEqual([]);
-    checksum = createHash("sha256").update(archive).digest("hex");
+    expect(readdirSync(cache)).toEqual([]);
+    await serveArchive("jre.tar.gz", readFileSync(file));
     expect(await installJava(env)).toEqual({ ok: true, value: path.join(cache, "java") });
-    const result = await findJava({ ...env, PATH: "" }, { directory: cache, ignoreCache: true });
-    expect(result).toMatchObject({
+    expect(await findJava({ ...env, PATH: "" }, { directory: cache, ignoreCache: true })).toMatchObject({
       ok: true,
       value: { major: 25, path: path.join(cache, "java", "jdk-25-jre", "bin", "java") },
     });
   },
 );
 
-test.skipIf(process.platform !== "linux")(
-  "downloads the Alpine build of the JRE on Alpine Linux",
-  async () => {
-    checksum = "0".repeat(64);
-    for (const isAlpine of [false, true]) await installJava(env, isAlpine);
-    const systems = requestedUrls.flatMap((url) => /\/(linux|alpine-linux)\//.exec(url)?.[1] ?? []);
-    expect(systems.slice(-2)).toEqual(["linux", "alpine-linux"]);
-  },
-);
+test("installs the zip file for Windows, which is larger than any jar may be", { tags: "slow" }, async () => {
+  const entries = new Map([
+    ["jre/bin/", Buffer.alloc(0)],
+    ["jre/bin/java.exe", Buffer.from("java")],
+    ["jre/lib/modules", Buffer.alloc(33 * 1024 * 1024)],
+  ]);
+  const paths = await serveArchive("jre.zip", writeZip(entries));
+  expect(await installJava(env, WINDOWS)).toMatchObject({ ok: true });
+  expect(paths[0]).toBe("/v3/binary/latest/25/ga/windows/x64/jre/hotspot/normal/eclipse");
+  expect(readFileSync(installedJavaPaths(cache, "java.exe")[0] ?? "", "utf8")).toBe("java");
+});
+
+test("writes no file outside the JRE's directory", async () => {
+  await serveArchive("jre.zip", writeZip(new Map([["../../other", Buffer.from("x")]])));
+  expect(await installJava(env, WINDOWS)).toMatchObject({ ok: false });
+  expect(readdirSync(cache)).toEqual([]);
+});
+
+test("uses a proxy that has a password and no scheme, and does not show the password", async () => {
+  const { url, server } = await serve(() => undefined);
+  const credentials: unknown[] = [];
+  server.on("connect", (request, socket) => {
+    credentials.push(request.headers["proxy-authorization"]);
+    socket.end("HTTP/1.1 403 Forbidden\r\n\r\n");
+  });
+  vi.stubEnv("https_proxy", `me:secret@${new URL(url).host}`);
+  const result = JSON.stringify(await installJava(env));
+  expect(credentials).toEqual([`Basic ${btoa("me:secret")}`]);
+  expect(result).toContain(`the proxy is set to ${new URL(url).host}`);
+  expect(result).not.toContain("secret");
+});

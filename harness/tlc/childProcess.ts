@@ -1,6 +1,7 @@
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { execa } from "execa";
 import type { Environment } from "../common/files.ts";
+import { environmentFor } from "./javaEnvironment.ts";
 import { killGroup } from "./killGroup.ts";
 import { supervise, type Child, type ChildExit, type ChildLimits } from "./supervise.ts";
 import { withAsciiPaths } from "./asciiPaths.ts";
@@ -9,7 +10,7 @@ export interface ChildRequest extends ChildLimits {
   readonly file: string;
   readonly args: readonly string[];
   readonly cwd: string;
-  /** The complete environment of the child. The default is the environment of this process. */
+  /** The complete environment of the child, by default that of this process. For `java`, see `environmentFor`. */
   readonly env?: Environment;
   /** Whether the standard input is a pipe. By default it is empty. */
   readonly hasInput?: boolean;
@@ -32,7 +33,8 @@ export const startChild = ({ file, args, cwd, env, hasInput = false, ...limits }
       detached: process.platform !== "win32",
       cleanup: false,
       windowsHide: true,
-      ...(env && { env, extendEnv: false }),
+      env: environmentFor(file, env ?? process.env),
+      extendEnv: false,
     }),
   );
   const { pid, stdout, stderr } = child;

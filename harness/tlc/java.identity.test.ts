@@ -30,7 +30,7 @@ it("javaIdentity is stable while the installation is unchanged, and differs afte
     change();
     identities.push(await identity());
   }
-  identities.push(await identity({ JAVA_TOOL_OPTIONS: "-Dx=1" }), await identity({ _JAVA_OPTIONS: "-Dx=1" }));
+  identities.push(await identity({ JAVA_TOOL_OPTIONS: "-Dx=1" }), await identity({ _JAVA_OPTIONS: "-Dx=2" }));
   expect(identities).not.toContain(undefined);
   expect(new Set(identities).size).toBe(identities.length);
 });

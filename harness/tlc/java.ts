@@ -10,6 +10,7 @@ import {
   replaceFile,
 } from "../common/files.ts";
 import { digestOf } from "./cache/store.ts";
+import { inheritedJavaOptions } from "./javaEnvironment.ts";
 import { runProgram, type ProgramRun } from "./program.ts";
 import { installedJavaPaths } from "./install/installJava.ts";
 
@@ -210,7 +211,7 @@ export const parseJavaVersion = (text: string): JavaVersion | undefined => {
 /**
  * Returns a hexadecimal fingerprint of a Java installation. It covers the real path, the size and
  * modification time of the executable and of the main libraries, the `release` file (which conda's Java
- * lacks), and the JVM options in the environment. Returns undefined for a script, or for a launcher without
+ * lacks), and the inherited JVM options. Returns undefined for a script, or for a launcher without
  * any of these files, because either may start a different JVM next time.
  */
 export const javaIdentity = async (file: string, env: Environment): Promise<string | undefined> => {
@@ -223,19 +224,20 @@ export const javaIdentity = async (file: string, env: Environment): Promise<stri
     );
     if ((await isScript(realPath)) || (release === null && runtimeStamps.every((stamp) => stamp === null)))
       return undefined;
-    return digestOf(realPath, release, [await fileStamp(realPath), ...runtimeStamps], javaOptions(env));
+    return digestOf(
+      realPath,
+      release,
+      [await fileStamp(realPath), ...runtimeStamps],
+      inheritedJavaOptions(env),
+    );
   } catch {
     return undefined;
   }
 };
 
-/** Returns the environment variables from which every JVM reads options. */
-export const javaOptions = (env: Environment): readonly (string | null)[] =>
-  ["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"].map((name) => env[name] ?? null);
-
 /** Returns whether a JVM property adds a directory of modules, which no cache key covers. */
 export const addsModuleDirectory = (env: Environment): boolean =>
-  javaOptions(env).some((options) => options?.includes("TLA-Library"));
+  inheritedJavaOptions(env).some((option) => option.includes("TLA-Library"));
 
 const RUNTIME_FILES = [
   "lib/modules",
@@ -311,7 +313,7 @@ export const memoryProblem = (file: string, output: string): Problem | null => {
     message: `the JVM does not have enough memory to start: ${errorLine.trim().slice(0, 300)}`,
     repair:
       shortage === "system"
-        ? "Give this machine or container more memory, or reduce the heap size (--memory, or -Xmx and -Xms in JAVA_TOOL_OPTIONS)."
-        : "Increase the heap size (-Xmx in JAVA_TOOL_OPTIONS).",
+        ? "Give this machine or container more memory, or reduce the heap size (--memory)."
+        : "Increase the heap size (--memory).",
   };
 };

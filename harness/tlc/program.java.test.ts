@@ -2,6 +2,7 @@ import { spawnSync, execFileSync } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { expect, it } from "vitest";
+import { writeScript } from "./fixtures/fakes.ts";
 import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
 import { runProgram, shortRunJavaArguments, commonJavaArguments } from "./program.ts";
 import { withScratch } from "./shutdown.ts";
@@ -51,10 +52,13 @@ it.runIf(canListSockets)(
       const { java, jar } = toolchain.value;
       // Java reads this pipe in place of asking the resolver, so a look-up would never end.
       execFileSync("mkfifo", ["hosts"], { cwd });
-      const env = { ...process.env, JAVA_TOOL_OPTIONS: `-Djdk.net.hosts.file=${cwd}/hosts` };
+      const launcher = await writeScript(cwd, "java", [
+        `exec '${java.path}' '-Djdk.net.hosts.file=${cwd}/hosts' "$@"`,
+      ]);
+      const host = { java: { ...java, path: launcher }, env: process.env };
       const addresses: string[] = [];
       const timer = setInterval(() => addresses.push(...childProcesses().flatMap(listeningAddresses)), 10);
-      expect(await probeUnpatched(jar, { java, env }).finally(() => clearInterval(timer))).toBeDefined();
+      expect(await probeUnpatched(jar, host).finally(() => clearInterval(timer))).toBeDefined();
       expect(addresses).toEqual([]);
     }),
 );

@@ -18,6 +18,7 @@ import { outFileOf, readOutput, type TlcOutput } from "./output.ts";
 import { startProcess, tlcJavaArguments } from "./program.ts";
 import { canUseResidentJvm, startInResidentJvm } from "./resident/residents.ts";
 import { detectMemoryShortage } from "./java.ts";
+import { forUserShell } from "./javaEnvironment.ts";
 import { withScratch } from "./shutdown.ts";
 import { quoteCommand } from "../common/text.ts";
 
@@ -190,7 +191,7 @@ const commandText = (
 ): string => {
   const quote = (...words: readonly string[]): string => quoteCommand(words, "posix");
   const input = dialogue === undefined ? "" : ` < ${quote(path.resolve(dialogue.inputFile))}`;
-  return `mkdir -p ${quote(scratch)} && cd ${quote(cwd)} && ${quote(...command)}${input}\n`;
+  return `mkdir -p ${quote(scratch)} && cd ${quote(cwd)} && ${quote(...forUserShell(command, cwd, process.env))}${input}\n`;
 };
 
 const spawnFailedProblem = (job: TlcJob, reason: string): Problem => ({

@@ -11,6 +11,7 @@ import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import { quoteCommand, errorToString } from "../../common/text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
+import { forUserShell } from "../../tlc/javaEnvironment.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { findImpureNames } from "../../tlc/outputCache.ts";
 import { noStatisticsOption, finalFieldOptions, NO_HOST_LOOKUP } from "../../tlc/program.ts";
@@ -144,7 +145,7 @@ const writeFiles = async (
     })),
   ]);
   const javaArguments = plainTlcArguments(module, target);
-  const command = quoteCommand([toolchain.java.path, ...javaArguments]);
+  const command = printedCommand(toolchain.java, javaArguments);
   const written = {
     report: { itf, module, data, cfg, command, notCovered, mappedValues },
     javaArguments,
@@ -164,6 +165,9 @@ const writeFiles = async (
     : { ...written, mayOverflow: use === "possibly" };
 };
 
+const printedCommand = (java: Toolchain["java"], javaArguments: readonly string[]): string =>
+  quoteCommand(forUserShell([java.path, ...javaArguments], process.cwd(), process.env));
+
 const integerJarOf = memoizeByIdentity((jar: Toolchain["jar"]) =>
   buildIntegerJar(
     jar,
@@ -181,7 +185,7 @@ const addIntegerJar = async (
   const integerJar = path.join(path.dirname(module), INTEGER_JAR);
   await writeNewFiles([{ file: integerJar, content: await integerJarOf(jar) }]);
   const javaArguments = plainTlcArguments(module, target, [integerJar]);
-  const command = quoteCommand([java.path, ...javaArguments]);
+  const command = printedCommand(java, javaArguments);
   return {
     ...written,
     report: { ...written.report, command, integerJar },

@@ -8,7 +8,8 @@ import { createParseCache } from "../../tlc/cache/parseCache.ts";
 import { digestOf, sha256, type Store } from "../../tlc/cache/store.ts";
 import { type Declarations, NO_DECLARATIONS, type DeclaredSpec } from "./declarations.ts";
 import type { Environment } from "../../common/files.ts";
-import { addsModuleDirectory, javaOptions } from "../../tlc/java.ts";
+import { addsModuleDirectory } from "../../tlc/java.ts";
+import { inheritedJavaOptions } from "../../tlc/javaEnvironment.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 import type { LoadedSpec } from "./loadSpec.ts";
 
@@ -114,7 +115,11 @@ export interface VerdictOptions {
  * Returns a cache key that identifies the build of tla-conformance (toolDigest.ts), the TLC jar and the JVM.
  */
 export const toolKey = (buildDigest: string, { java, jar }: Toolchain, env: Environment): string =>
-  digestOf(buildDigest, jar.support.digest, java.identity ?? [java.path, java.version, javaOptions(env)]);
+  digestOf(
+    buildDigest,
+    jar.support.digest,
+    java.identity ?? [java.path, java.version, inheritedJavaOptions(env)],
+  );
 
 /**
  * Returns a cache key for everything that a verdict depends on except the trace. Time and memory limits are

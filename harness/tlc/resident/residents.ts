@@ -4,7 +4,7 @@ import { Socket } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { archiveOptions } from "../classArchive.ts";
-import { javaOptions } from "../java.ts";
+import { environmentFor, inheritedJavaOptions } from "../javaEnvironment.ts";
 import { killGroup } from "../killGroup.ts";
 import { RESIDENT_ARGUMENTS, residentInput, residentRequest, tlcJavaArguments } from "../program.ts";
 import { onShutdown } from "../shutdown.ts";
@@ -55,7 +55,7 @@ const keyOf = ({ toolchain: { java, jar }, memoryMiB }: JvmRequirements): string
     jar.support.digest,
     memoryMiB,
     os.tmpdir(),
-    javaOptions(process.env),
+    inheritedJavaOptions(process.env),
   ]);
 
 interface ResidentJvm {
@@ -79,7 +79,7 @@ const TUNING_OPTIONS: readonly string[] = [
   "-XX:CompileThresholdScaling=5",
   // The file with the counters for jstat takes time to set up, and a JVM that is killed leaves it behind.
   "-XX:-UsePerfData",
-  // The JVM warns on stdout if options from the environment conflict with these.
+  // The JVM warns on stdout if the options of a launcher conflict with these.
   "-Xlog:all=off:stdout",
 ];
 
@@ -93,7 +93,8 @@ const spawnJava = async ({ toolchain, memoryMiB = MIN_HEAP_MIB }: JvmRequirement
     args: [...archive, ...residentOptions, ...options, ...RESIDENT_ARGUMENTS],
     cwd: scratch,
   });
-  const java = spawn(file, args, { cwd, detached: process.platform !== "win32", windowsHide: true });
+  const env = environmentFor(file, process.env);
+  const java = spawn(file, args, { cwd, env, detached: process.platform !== "win32", windowsHide: true });
   // A write to a JVM that has exited can be ignored, because its exit status is reported instead.
   java.stdin.on("error", () => undefined);
   return { java, scratch };

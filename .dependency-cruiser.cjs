@@ -164,7 +164,7 @@ module.exports = {
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/(asciiPaths|killGroup|resident/residents|fixtures/fakes)\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/gateway\\.ts|traces/recorder/openFiles\\.ts|languages/(go|python)/existingClient\\.ts|scripts/(build|executable)\\.js|.*\\.test\\.ts)",
+          "^(harness/tlc/(asciiPaths|killGroup|leftovers|resident/residents|fixtures/fakes)\\.ts|harness/cluster/gateway\\.ts|traces/recorder/openFiles\\.ts|languages/(go|python)/existingClient\\.ts|scripts/(build|executable)\\.js|.*\\.test\\.ts)",
       },
       to: { path: "^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },

@@ -4,43 +4,36 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withUserFrames } from "../../traces/stacks/userFrames.ts";
 import { errorCode, tryOrNull, type Environment } from "../common/files.ts";
-import { readLines, runAtExit, spawnGuarded } from "../replay/driverFile/spawnGuarded.ts";
+import { readLines, spawnGuarded } from "../replay/driverFile/spawnGuarded.ts";
 import { quoteCommand, truncateText } from "../common/text.ts";
 import { killGroup } from "../tlc/killGroup.ts";
+import { runAtExit } from "../tlc/leftovers.ts";
 import type { Namespace } from "./gateway.ts";
 import type { ClusterOptions, Command } from "./options.ts";
 import { toPrintable } from "./printable.ts";
 import { listProcesses, MARKER_VARIABLE, type ProcessSet } from "./procfs.ts";
 import { ClusterError, optionError } from "./settings.ts";
 
-/** Defines a function that kills a process and its descendants. A stopped process cannot start further ones. */
-const KILL_TREE = `kill_tree() {
-  kill -STOP "$1" || return
-  for child in $(cat /proc/"$1"/task/*/children); do kill_tree "$child"; done
-  kill -KILL "$1"
-}`;
-
-/** Kills the processes that have a marker in the directory `$0`, and deletes it. Dying processes may still write there. */
-const CLEAN_UP = `${KILL_TREE}
-for attempt in 1 2 3 4 5; do
+/** Kills the processes that have a marker in the directory `$1`, and deletes it. Dying processes may still write there. */
+const CLEAN_UP = `for attempt in 1 2 3 4 5; do
   for process in /proc/[0-9]*; do
-    case $(readlink "$process/fd/3") in "$0"/*.marker*) kill_tree "\${process#/proc/}";; esac
+    case $(readlink "$process/fd/3") in "$1"/*.marker*) kill_tree "\${process#/proc/}";; esac
   done
-  for file in $(grep -lF "${MARKER_VARIABLE}=$0/" /proc/[0-9]*/environ); do
+  for file in $(grep -lF "${MARKER_VARIABLE}=$1/" /proc/[0-9]*/environ); do
     process=\${file%/environ}
     kill_tree "\${process#/proc/}"
   done
   sleep 0.2
-  rm -rf "$0" && break
+  rm -rf "$1" && break
 done`;
 
 /** Creates a directory that is deleted, after the programs in it are killed, however this process ends. */
 export const createWorkDirectory = (): { readonly directory: string; readonly remove: () => void } => {
   const directory = realpathSync(mkdtempSync(path.join(os.tmpdir(), "tla-cluster-")));
-  const watchdog = runAtExit(CLEAN_UP, directory);
+  const cancelCleanup = runAtExit(CLEAN_UP, directory);
   const remove = (): void => {
     rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
-    watchdog.kill("SIGKILL");
+    cancelCleanup();
   };
   return { directory, remove };
 };
@@ -138,7 +131,6 @@ export class Programs {
       directory,
       environment: variables,
       descriptor: marker,
-      atExit: `${KILL_TREE}; kill -0 "-$0" && kill_tree "$0"`,
     });
     closeSync(marker);
     const { child } = guarded;

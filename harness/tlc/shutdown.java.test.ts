@@ -81,6 +81,13 @@ describe("when the Node process exits", () => {
     expect(leftoverDirectories()).toEqual([]);
   });
 
+  it("no JVM or scratch directory outlives SIGKILL", { tags: "slow" }, async () => {
+    const { node, java: pid } = await start("");
+    node.kill("SIGKILL");
+    await expect.poll(() => isRunning(pid), { timeout: 10_000 }).toBe(false);
+    await expect.poll(leftoverDirectories, { timeout: 10_000 }).toEqual([]);
+  });
+
   it(
     "no JVM or scratch directory outlives process.exit or an uncaught error",
     { tags: "nightly" },

@@ -5,11 +5,11 @@ import type { Problem } from "../../traces/problem.ts";
 import { errorToString } from "../common/text.ts";
 import { removeTemporary, removeTemporarySync } from "./removeTemporary.ts";
 import { tempVariable } from "../common/files.ts";
-import { watchLeftover } from "./signalWatchdog.ts";
+import { watchLeftover } from "./leftovers.ts";
 
 /**
  * A cleanup hook that runs when this process ends, so that no orphaned JVM or scratch directory is left
- * behind. Only SIGKILL of this process cannot be handled.
+ * behind.
  */
 export interface ShutdownHook {
   /**
@@ -22,7 +22,7 @@ export interface ShutdownHook {
    * ends.
    */
   readonly interrupt?: () => void;
-  /** The process group or the directory that `destroy` removes, in case this thread is blocked. */
+  /** The process group or the directory that `destroy` removes, in case this thread is blocked or killed. */
   readonly leftover?: number | string | undefined;
 }
 

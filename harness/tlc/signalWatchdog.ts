@@ -118,9 +118,6 @@ export const sendHeartbeat = (): void => void Atomics.store(shared, HEARTBEAT, 1
 export const isStopRequested = (signal: Pick<AbortSignal, "aborted"> | undefined): boolean =>
   signal !== undefined && (signal.aborted || Atomics.load(shared, HAS_SIGNAL) === 1);
 
-/** Has the watchdog kill a process group, or remove a directory. Returns the function that cancels this. */
-export const watchLeftover = (leftover: number | string | undefined): (() => void) => {
-  if (leftover === undefined) return () => undefined;
-  watchdog?.postMessage({ started: leftover });
-  return () => watchdog?.postMessage({ ended: leftover });
-};
+/** Adds a process group or a directory to those that the watchdog removes, or withdraws it. */
+export const tellWatchdog = (change: Partial<Record<"started" | "ended", number | string>>): void =>
+  watchdog?.postMessage(change);

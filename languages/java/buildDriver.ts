@@ -5,6 +5,7 @@ import os from "node:os";
 import path from "node:path";
 import { execa } from "execa";
 import { packageFile } from "../../harness/common/files.ts";
+import { runAtExit } from "../../harness/tlc/leftovers.ts";
 import { readFileOrEmpty } from "../language.ts";
 import { gradleCommand, mavenCommand, usesGradle } from "./buildCommands.ts";
 import { readMavenBuild, readPom } from "./maven.ts";
@@ -42,7 +43,7 @@ export const buildDriver = async (
           `-Dmdep.outputFile=${file}`,
           "-DoutputEncoding=UTF-8",
         ]);
-    const build = await execa(tool, args, {
+    const child = execa(tool, args, {
       cwd: directory,
       env: { TLA_CLASSPATH_FILE: file },
       stdin: "ignore",
@@ -50,6 +51,7 @@ export const buildDriver = async (
       reject: false,
       ...(signal && { cancelSignal: signal }),
     });
+    const build = await child.finally(runAtExit('kill_tree "$1"', child.pid));
     if (build.failed) {
       const output = build.exitCode === undefined ? (build.originalMessage ?? "") : build.all;
       const lines = output.split(/\r?\n/).filter((line) => line.trim() !== "");

@@ -30,6 +30,7 @@ export const PROCESS_TESTS: readonly string[] = [
   "harness/tlc/install/installJava.test.ts",
   "harness/tlc/install/releases.test.ts",
   "harness/tlc/java.identity.test.ts",
+  "harness/tlc/leftovers.test.ts",
   "harness/tlc/program.test.ts",
   "harness/tlc/toolchain.test.ts",
   "impl/systems/election/runProcesses.test.ts",

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { execaNode } from "execa";
 import { glob } from "tinyglobby";
 import { tryOrNull } from "../../common/files.ts";
+import { stopWorkerAtExit } from "../../tlc/leftovers.ts";
 import { NON_SOURCE_GLOBS } from "../drift/git.ts";
 import type { CommandContext } from "../session/options.ts";
 import type { ToolResponse } from "./responses.ts";
@@ -81,6 +82,7 @@ class Worker {
       if (message.kind === "progress") this.#calls.get(message.id)?.progress(message.text);
       if (message.kind === "response") this.#calls.get(message.id)?.resolve(message.response);
     });
+    void this.#child.then(stopWorkerAtExit(this.#child.pid));
     this.exited = this.#child.then(({ signal, exitCode }) => {
       const text = `the process that ran the call has ended (${signal ?? `exit code ${String(exitCode)}`}); see the server's stderr`;
       for (const { resolve } of this.#calls.values()) resolve(errorResponse(text));

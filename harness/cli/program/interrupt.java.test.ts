@@ -113,6 +113,16 @@ describe.skipIf(process.platform === "win32")("while the user's code hangs", () 
   });
 
   test.each([
+    ["run", 'record: "sleep 60 & touch hangs; timeout 60 sleep 60; true"'],
+    ["run", 'record: "(sleep 1; touch hangs; sleep 60) &"'],
+    ["check a.log --watch", "fromLog: loop"],
+  ])("nothing outlives SIGKILL of `%s` with %s", { tags: "slow" }, async (line, keys) => {
+    const { child, temporary } = await startHanging(line.split(" "), keys);
+    child.kill("SIGKILL");
+    await vi.waitFor(() => expect(listDescendants(temporary)).toEqual([]), { timeout: 20_000 });
+  });
+
+  test.each([
     ["SIGHUP", "record: loop"],
     ["SIGTERM", "record: read"],
   ] as const)("%s ends `run` with %s", { tags: "nightly" }, async (signal, keys) => {

@@ -118,6 +118,8 @@ describe.skipIf(process.platform === "win32")("the JVMs of a command", () => {
       node.kill("SIGKILL");
     }
     await expect.poll(() => startedJvms().some(isRunning), { timeout: 10_000 }).toBe(false);
-    expect(readdirSync(file("tmp")).filter((name) => name.startsWith("tla-conformance"))).toEqual([]);
+    const scratchDirectories = () =>
+      readdirSync(file("tmp")).filter((name) => name.startsWith("tla-conformance"));
+    await expect.poll(scratchDirectories, { timeout: 10_000 }).toEqual([]);
   });
 });

@@ -7,6 +7,7 @@ import { watch } from "chokidar";
 import { execaNode } from "execa";
 import { tryOrNull, isInside } from "../../common/files.ts";
 import { escapeCiCommands, escapeLine } from "../../common/text.ts";
+import { stopWorkerAtExit } from "../../tlc/leftovers.ts";
 import { DUPLICATE_SIGNAL_MS } from "../../tlc/signalWatchdog.ts";
 import { findConfig } from "../config/project.ts";
 import { interruptSignal } from "./interrupt.ts";
@@ -169,6 +170,7 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
       cleanup: false,
     });
     const child = worker.nodeChildProcess;
+    void worker.then(stopWorkerAtExit(worker.pid));
     const exited: Promise<unknown> = worker.then(() => running.delete(exited));
     running.add(exited);
     isBusy = true;

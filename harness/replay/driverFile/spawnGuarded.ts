@@ -1,8 +1,9 @@
-import { spawn, type ChildProcess, type ChildProcessWithoutNullStreams } from "node:child_process";
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import path from "node:path";
 import { spawn as crossSpawn } from "cross-spawn";
 import { createLineSplitter, lineText, type RawLine } from "../../../traces/files/lineSplitter.ts";
 import { killGroup } from "../../tlc/killGroup.ts";
+import { killAtExit } from "../../tlc/leftovers.ts";
 import { isRegularFile } from "../../common/files.ts";
 import { quoteCommand } from "../../common/text.ts";
 
@@ -14,13 +15,11 @@ export interface SpawnOptions {
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
   /** An open file that the program inherits as descriptor 3. */
   readonly descriptor?: number;
-  /** A shell script that runs before the group is killed at this process's exit, with the program's id as `$0`. */
-  readonly atExit?: string;
 }
 
 /** Spawns a user's program in its own process group, which is killed when this process exits. */
 export const spawnGuarded = (options: SpawnOptions) => {
-  const { command, directory, environment, user, descriptor, atExit = "" } = options;
+  const { command, directory, environment, user, descriptor } = options;
   const [file = "", ...args] = command;
   const hasProcessGroups = process.platform !== "win32";
   const program = resolveProgram(file, directory);
@@ -35,14 +34,11 @@ export const spawnGuarded = (options: SpawnOptions) => {
     detached: hasProcessGroups,
     windowsHide: true,
   }) as ChildProcessWithoutNullStreams;
-  const watchdog =
-    hasProcessGroups && child.pid !== undefined
-      ? runAtExit(`${atExit}\nkill -KILL "-$0"`, String(child.pid))
-      : null;
+  const cancelKill = killAtExit(child.pid);
   const kill = (): void => {
     // On Windows, the id of a process that has exited may already belong to an unrelated process.
     if (hasProcessGroups || child.exitCode === null) killGroup(child.pid, "SIGKILL");
-    watchdog?.kill("SIGKILL");
+    cancelKill();
   };
   return { child, kill };
 };
@@ -70,18 +66,6 @@ export const batchCommandLine = (
   return file !== undefined && /\.(?:bat|cmd)$/i.test(file)
     ? quoteCommand([file, ...args], "cmd")
     : undefined;
-};
-
-/** Spawns a watchdog that runs a shell script, with `argument` as `$0`, as soon as this process exits for any reason. */
-export const runAtExit = (script: string, argument: string): ChildProcess => {
-  const watchdog = spawn("sh", ["-c", `read -r line; ${script}`, argument], {
-    stdio: ["pipe", "ignore", "ignore"],
-    detached: true,
-  });
-  watchdog.on("error", () => undefined);
-  watchdog.stdin.on("error", () => undefined);
-  watchdog.unref();
-  return watchdog;
 };
 
 const MAX_LINE_LENGTH = 8 * 1024 * 1024;

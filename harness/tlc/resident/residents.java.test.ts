@@ -279,7 +279,9 @@ describe.skipIf(
         /\[pid: (\d+)\]/.exec(readFileSync(path.join(tempDirectory, "tlc.out"), "utf8"))?.[1],
       );
       await expect.poll(() => isRunning(pid), { timeout: 5000 }).toBe(false);
-      expect(readdirSync(tempDirectory).filter((name) => name.startsWith("tla-conformance"))).toEqual([]);
+      const scratchDirectories = () =>
+        readdirSync(tempDirectory).filter((name) => name.startsWith("tla-conformance"));
+      await expect.poll(scratchDirectories, { timeout: 5000 }).toEqual([]);
       expect(existsSync(userDirectory)).toBe(true);
     },
   );

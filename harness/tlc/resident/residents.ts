@@ -13,7 +13,7 @@ import type { Toolchain } from "../toolchain.ts";
 import { readRun } from "./readRun.ts";
 import { removeTemporarySync } from "../removeTemporary.ts";
 import { withAsciiPaths } from "../asciiPaths.ts";
-import { watchLeftover } from "../signalWatchdog.ts";
+import { watchLeftover } from "../leftovers.ts";
 
 /** The JVM that a run requires. */
 export interface JvmRequirements {

@@ -50,7 +50,7 @@ public final class Resident {
 
   /**
    * The directory that this JVM owns and deletes, or null in a training run. This is not java.io.tmpdir, because
-   * _JAVA_OPTIONS may point that to a directory of the user.
+   * a launcher may point that to a directory of the user.
    */
   private static final String SCRATCH = System.getProperty("tlaconformance.scratch");
 

@@ -23,6 +23,9 @@ jobs:
         with: { node-version: 26, cache: npm }
       - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25 }
+      - uses: actions/setup-python@v6
+        with: { python-version-file: .python-version }
+      - run: pip install --requirement harness/oracles/peer/requirements.txt
       - run: npm ci && npm run prepare
       - if: matrix.tlc == '2.18'
         run: |

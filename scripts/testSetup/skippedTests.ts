@@ -50,7 +50,7 @@ const nightlyReasons = (): readonly string[] => [
 
 export const reasonsToSkip = (withNightly: boolean): readonly string[] => [
   ...quickReasons(),
-  ...unless(runsSlowTests, "slow tests, which need CONFORMANCE_SLOW=1"),
+  ...(runsSlowTests ? missingPrograms("manyan") : ["slow tests, which need CONFORMANCE_SLOW=1"]),
   ...(withNightly ? nightlyReasons() : ["nightly tests, which need CONFORMANCE_FULL=1"]),
 ];
 

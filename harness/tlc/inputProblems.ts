@@ -67,7 +67,7 @@ const PROBLEM_MAPPINGS: readonly ProblemMapping[] = [
   },
   {
     code: "CFG037",
-    messageCodes: [2146, 2149, 2230, 2233, 2236, 2237, 2241, 2243, 2272, 2273, 2274, 2300],
+    messageCodes: [2146, 2149, 2230, 2233, 2236, 2237, 2241, 2243, 2272, 2273, 2274, 2288, 2300],
     repair:
       "Use a definition of the right kind: a state predicate for an invariant, a temporal formula for a property.",
   },

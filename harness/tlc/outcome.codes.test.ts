@@ -26,7 +26,7 @@ const categoryOf = (outcome: TlcOutcome): string => {
 };
 
 /**
- * TLC's error codes by category, for the versions from 1.7.4 to October 2026. Any other code indicates a
+ * TLC's error codes by category, for the versions from 1.7.4 to December 2026. Any other code indicates a
  * problem with the machine, and yields no verdict.
  */
 const CODES: Readonly<Record<string, readonly number[]>> = {
@@ -50,7 +50,7 @@ const CODES: Readonly<Record<string, readonly number[]>> = {
   CFG034: [2223, 2224, 2225, 2226, 2242, 2245, 2281],
   CFG037: [
     ...[2146, 2149, 2230, 2233, 2236, 2237, 2241, 2243, 2253, 2255, 2257, 2258, 2259, 2272, 2273, 2274],
-    ...[2279, 2284, 2300],
+    ...[2279, 2284, 2288, 2300],
   ],
   SPC037: [2171, 3002],
   SPC038: [2140, 2213, 2214, 2238, 2239, 2240, 2244, 2249, 2301],

@@ -29,6 +29,11 @@ final class UnknownValue extends UserValue {
           throw Choices.tooMany();
         }
 
+        /** Only TLC 1.8 asks this. */
+        public boolean isEmpty() {
+          throw Choices.tooMany();
+        }
+
         @Override
         public boolean isFinite() {
           throw Choices.tooMany();

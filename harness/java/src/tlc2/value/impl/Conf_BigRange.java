@@ -66,6 +66,11 @@ public final class Conf_BigRange extends EnumerableValue {
       return range.member(element);
     }
 
+    /** Only TLC 1.8 asks this. */
+    public boolean isEmpty() {
+      return false;
+    }
+
     public boolean isFinite() {
       return true;
     }

@@ -12,6 +12,9 @@ export type RecheckResult = "accepted" | "rejected" | "unevaluated";
 /** TLC's exit statuses for a false assumption, a deadlock, a violated invariant and a violated property. */
 const REJECTION_STATUSES: readonly (number | null)[] = [10, 11, 12, 13];
 
+export const resultOfStatus = (status: number | null): RecheckResult =>
+  status === 0 ? "accepted" : REJECTION_STATUSES.includes(status) ? "rejected" : "unevaluated";
+
 /**
  * Runs the TLC command that the report shows for a witness, in a separate JVM and within the session's
  * limits.
@@ -35,9 +38,7 @@ export const recheckWitness = (
       ];
       const request = { file: toolchain.java.path, args, cwd: process.cwd(), timeoutSeconds, signal };
       const { status, stdout, stderr } = await runProgram(request);
-      const result =
-        status === 0 ? "accepted" : REJECTION_STATUSES.includes(status) ? "rejected" : "unevaluated";
-      return { result, output: stdout + stderr, isFinished: status !== null };
+      return { result: resultOfStatus(status), output: stdout + stderr, isFinished: status !== null };
     }),
   );
 

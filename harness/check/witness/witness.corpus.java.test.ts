@@ -3,13 +3,21 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { readRecorded, SPECS, type RecordedGraph } from "../../oracles/corpus/fixtures/recordedGraph.ts";
+import { skipsManyan } from "../../oracles/peer/fixtures/manyan.ts";
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { withTempDir } from "../fixtures/validate.ts";
 import type { WitnessStep } from "../search/witness.ts";
-import { stepOf, createWitnessTarget, witnessOf, writeAndCheck } from "./fixtures/witnesses.ts";
+import {
+  checkWithManyan,
+  checkWithTlc,
+  stepOf,
+  createWitnessTarget,
+  witnessOf,
+} from "./fixtures/witnesses.ts";
+import { writeWitness, type WrittenWitness } from "./witnessDirectory.ts";
 import { isExhaustive } from "../../../traces/fixtures/nightly.ts";
 
 const STEPS = 30;
@@ -63,15 +71,26 @@ const selectedSpecs = allSpecs.filter(
   (name) => isExhaustive || /^(?:Choose|Entries|Instance|Own|Taken|Odd|Refine|SpecOf)/.test(name),
 );
 
+const checkPath = (name: string, check: (written: WrittenWitness) => Promise<string>): Promise<string> =>
+  withTempDir(async (directory) => {
+    const files = { specFile: path.join(SPECS, `${name}.tla`), cfgFile: path.join(SPECS, `${name}.cfg`) };
+    const target = await createWitnessTarget(files, directory);
+    const steps = pathThrough(readRecorded(name).steps, target.spec);
+    return check(await writeWitness(witnessOf(target.spec, steps), target));
+  });
+
 describe("plain TLC accepts the witness of a path through its own graph", () => {
-  test.each(selectedSpecs)("%s", (name) =>
-    withTempDir(async (directory) => {
-      const files = { specFile: path.join(SPECS, `${name}.tla`), cfgFile: path.join(SPECS, `${name}.cfg`) };
-      const target = await createWitnessTarget(files, directory);
-      const steps = pathThrough(readRecorded(name).steps, target.spec);
-      expect(await writeAndCheck(witnessOf(target.spec, steps), target)).toMatch(
-        MIXED_TYPES.includes(name) ? /^unevaluated: [^]*Attempted to check equality/ : /^accepted$/,
-      );
-    }),
-  );
+  test.each(selectedSpecs)("%s", async (name) => {
+    expect(await checkPath(name, checkWithTlc)).toMatch(
+      MIXED_TYPES.includes(name) ? /^unevaluated: [^]*Attempted to check equality/ : /^accepted$/,
+    );
+  });
+});
+
+describe.skipIf(skipsManyan)("Manyan accepts the witness of a path through TLC's graph", () => {
+  test.each(allSpecs)("%s", async (name) => {
+    expect(await checkPath(name, checkWithManyan)).toMatch(
+      name === "EntriesOfManyTypes" ? /^unevaluated: [^]*Attempted to check equality/ : /^accepted$/,
+    );
+  });
 });

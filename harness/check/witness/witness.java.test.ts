@@ -11,12 +11,20 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile } from "../../common/files.ts";
+import { skipsManyan } from "../../oracles/peer/fixtures/manyan.ts";
 import { int, model, record, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { createTestSession } from "../fixtures/validate.ts";
 import { readZip } from "../../tlc/zip.ts";
 import { STATE_CHECK } from "../convert/composition.ts";
 import type { WitnessStep } from "../search/witness.ts";
-import { stepOf, createWitnessTarget, checkWithTlc, witnessOf, writeAndCheck } from "./fixtures/witnesses.ts";
+import {
+  stepOf,
+  createWitnessTarget,
+  checkWithManyan,
+  checkWithTlc,
+  witnessOf,
+  writeAndCheck,
+} from "./fixtures/witnesses.ts";
 import { recheckWitness } from "./recheck.ts";
 import {
   addIntegerJarIfNeeded,
@@ -92,13 +100,13 @@ describe("the witness of a lock", () => {
     expect(await checkWithTlc(await write())).toBe("accepted");
   });
 
-  const checkTampered = async (from: string | RegExp, to: string): Promise<string> => {
+  const checkTampered = async (from: string | RegExp, to: string, check = checkWithTlc): Promise<string> => {
     const writeResult = await write();
     const { data = "" } = writeResult.report;
     const text = readFileSync(data, "utf8");
     expect(text.replace(from, to)).not.toBe(text);
     writeFileSync(data, text.replace(from, to));
-    return checkWithTlc(writeResult);
+    return check(writeResult);
   };
 
   test("is rejected with a changed value", async () => {
@@ -107,7 +115,7 @@ describe("the witness of a lock", () => {
     );
   });
 
-  test.each([
+  const falsifications: readonly (readonly [string, string | RegExp, string, RegExp])[] = [
     ["a wrong first state", "holder |-> Nobody_", "holder |-> c3", /^rejected: Invariant StartsInInit/],
     ["a removed state", / {2}\\\* 3:[^]*(?= {2}\\\* 4:)/, "", /^rejected: Assumption/],
     ["a removed last state", /,\n {2}\\\* 6:[^]*(?=\n>>)/, "", /^rejected: Assumption/],
@@ -127,8 +135,20 @@ describe("the witness of a lock", () => {
       "logged |-> [holder |-> c3]",
       /^rejected: Invariant HasLoggedValues/,
     ],
-  ])("is rejected with %s", NIGHTLY, async (_, from, to, error) => {
+  ];
+
+  test.each(falsifications)("is rejected with %s", NIGHTLY, async (_, from, to, error) => {
     expect(await checkTampered(from, to)).toMatch(error);
+  });
+
+  describe.skipIf(skipsManyan)("checked by Manyan", { tags: "slow" }, () => {
+    test("is accepted", async () => {
+      expect(await checkWithManyan(await write())).toBe("accepted");
+    });
+
+    test.each(falsifications)("is rejected with %s", async (_, from, to, error) => {
+      expect(await checkTampered(from, to, checkWithManyan)).toMatch(error);
+    });
   });
 
   test("exports every state as ITF", async () => {
@@ -401,6 +421,13 @@ describe("a witness with large integers", () => {
     const { written } = await write(name, next, value, cfg);
     expect(written.report.command?.includes("integers.jar")).toBe(needsJar);
     expect(await checkWithTlc(written)).toBe("accepted");
+  });
+
+  test.skipIf(skipsManyan)("needs no jar with Manyan", { tags: "slow" }, async () => {
+    const check = async (name: string, value: bigint) =>
+      checkWithManyan((await write(name, "x' = 2^70", value)).written);
+    expect(await check("Exact", 2n ** 70n)).toBe("accepted");
+    expect(await check("Inexact", 2n ** 70n + 1n)).toMatch(/^rejected/);
   });
 
   test("is rejected if it is wrong by 1", NIGHTLY, async () => {

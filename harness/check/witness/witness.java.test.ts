@@ -297,6 +297,15 @@ describe("the witnesses of other specs", NIGHTLY, () => {
       x === 0 ? { state: [int(0)] } : stepOf([int(x)], { action: "Up" }),
     );
 
+  test("a string of the cfg keeps its escapes", async () => {
+    const spec = ["CONSTANT Path", "VARIABLE x", "Spec == x = Path /\\ [][x' = x]_x"];
+    const escapes = await targetOf("Escapes", spec, String.raw`CONSTANT Path = "D:\\data"`);
+    const check = (text: string) =>
+      writeAndCheck(witnessOf(escapes.spec, [{ state: [string(text)] }]), escapes);
+    expect(await check(String.raw`D:\data`)).toBe("accepted");
+    expect(await check(String.raw`D:\\data`)).toMatch(/^rejected/);
+  });
+
   test("an invariant of the cfg is checked, with a module from a library", async () => {
     const library = path.join(tempDirectory, "some library");
     mkdirSync(library);

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { assignmentText } from "../../spec/load/cfg.ts";
+import { assignmentText, type CfgConstant } from "../../spec/load/cfg.ts";
 import { isConjunction, isDisjunction, type Expression } from "../../spec/syntax/expression.ts";
 import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { hasEncodedText } from "../../spec/generate/moduleText.ts";
@@ -15,6 +15,7 @@ import {
   seq,
   type TlaValue,
 } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { mayExposeNameOrder } from "../../spec/syntax/nameOrder.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import type { Witness } from "../search/witness.ts";
@@ -89,6 +90,8 @@ export const generateWitnessModules = (
     operator: names.nameFor(`Logged${name}`),
     text: names.value(fromItf(value, spec.modelValues)),
   }));
+  // The data module declares the model values that have been printed before it.
+  for (const constant of spec.cfg.constants) movedToModule(constant, spec.cfg, names);
   const states = stateLines(context);
   if (states === null) return null;
   const start = buildStartCheck(witness, spec, names);
@@ -165,8 +168,17 @@ const stateLines = ({ entries, names }: Context): readonly string[] | null => {
 const moduleText = (name: string, lines: readonly string[]): string =>
   [`\\* ${WITNESS_MARK}`, `---- MODULE ${name} ----`, ...lines, "====", ""].join("\n");
 
+/** Plain TLC misreads or rejects a backslash in the cfg (tlaplus#1503), so the data module defines such a value. */
+const movedToModule = (constant: CfgConstant, { constants }: DeclaredSpec["cfg"], names: WitnessNames) => {
+  const value = constant.text.includes("\\") ? tryParseTlaValue(constant.text) : null;
+  if (value === null || constant.kind !== "value") return undefined;
+  const operator = names.nameFor(`CfgValue${constants.indexOf(constant) + 1}`);
+  const entry: CfgConstant = { ...constant, kind: "operator", text: operator };
+  return { entry, definition: `${operator} == ${names.value(value)}` };
+};
+
 const dataModule = (
-  { witness, entries, names }: Context,
+  { witness, entries, names, spec: { cfg } }: Context,
   constants: readonly string[],
   states: readonly string[],
   start: StartCheck,
@@ -179,6 +191,7 @@ const dataModule = (
       ? []
       : [`CONSTANTS ${[...modelValues.values()].join(", ")}  \\* Model values.`]),
     ...(constants.length === 0 ? [] : ["", "\\* The constants in the header of the trace.", ...constants]),
+    ...cfg.constants.flatMap((constant) => movedToModule(constant, cfg, names)?.definition ?? []),
     ...start.definitions,
     "",
     ...commentLines(
@@ -455,7 +468,7 @@ const reproducibilityCaveats = ({ witness, entries, spec }: Context): readonly s
 };
 
 const cfgText = (
-  { spec: { cfg, order }, witness: { nameOrder = [] }, names: { nameFor, modelValues } }: Context,
+  { spec: { cfg, order }, witness: { nameOrder = [] }, names, names: { nameFor, modelValues } }: Context,
   checks: readonly Check[],
   constants: readonly { readonly name: string; readonly operator: string }[],
   unused: readonly UnusedDefinition[],
@@ -473,7 +486,7 @@ const cfgText = (
     `  \\* From ${escapeComment(path.basename(cfg.file))}.`,
     ...cfg.constants
       .filter(({ name }) => !constants.some((logged) => logged.name === name))
-      .map((constant) => `  ${assignmentText(constant)}`),
+      .map((constant) => `  ${assignmentText(movedToModule(constant, cfg, names)?.entry ?? constant)}`),
     ...(constants.length + modelValues.size === 0 ? [] : [`  \\* For ${nameFor("WitnessData")}.`]),
     ...constants.map(({ name, operator }) => `  ${name} <- ${operator}`),
     ...[...modelValues].map(([value, constant]) => `  ${constant} = ${value}`),

@@ -5,6 +5,7 @@ import {
   classifyFormulas,
   decomposeFormula,
   isLiveness,
+  levelOf,
   specificationFormulas,
   unfoldPart,
   wrapInFrames,
@@ -32,19 +33,23 @@ const findUnsafeLiveness = (cfg: Cfg, model: SpecModel): readonly Expression[] =
   const { step, liveness } = classifyFormulas(formulas, model);
   if (step[0] === undefined || liveness.length === 0) return [];
   const next = toAction(rootPart(step[0].expression), model);
-  const visit = (formula: FormulaPart): readonly Expression[] => {
+  /** `conditions` hold wherever the formula is required, as `P` does for `P => WF_v(A)`. */
+  const visit = (formula: FormulaPart, conditions: readonly Action[]): readonly Expression[] => {
     const part = unfoldPart(formula, model);
     const { expression, isPositive } = part;
     const isFairness = expression.kind === "apply" && ["$WF", "$SF"].includes(expression.operator.name);
     const action = isFairness && isPositive ? expression.operands[1] : undefined;
     if (action !== undefined)
-      return isSubaction({ ...part, expression: action }, next, model) ? [] : [expression];
+      return isSubaction({ ...part, expression: action }, conditions, next, model) ? [] : [expression];
     const { connective, parts = [] } = decomposeFormula(part) ?? {};
-    if (connective !== undefined && connective !== "always" && connective !== "eventually")
-      return parts.flatMap(visit);
-    return isLiveness(part, model) ? [expression] : [];
+    if (connective === undefined || connective === "always" || connective === "eventually")
+      return isLiveness(part, model) ? [expression] : [];
+    const negations = (connective === "or" ? parts : [])
+      .filter((inner) => levelOf(inner, model) === 0)
+      .map((inner) => toAction({ ...inner, isPositive: !inner.isPositive }, model));
+    return parts.flatMap((inner) => visit(inner, [...conditions, ...negations]));
   };
-  return formulas.flatMap(([, formula]) => visit(rootPart(formula)));
+  return formulas.flatMap(([, formula]) => visit(rootPart(formula), []));
 };
 
 const rootPart = (expression: Expression): FormulaPart => ({
@@ -61,13 +66,18 @@ type Action =
   | { readonly kind: "atom"; readonly text: string; readonly assigned: readonly string[] };
 
 /** Next may also assign variables that the action does not mention, such as a history, which disables no step. */
-const isSubaction = (action: FormulaPart, next: Action, model: SpecModel): boolean => {
+const isSubaction = (
+  action: FormulaPart,
+  conditions: readonly Action[],
+  next: Action,
+  model: SpecModel,
+): boolean => {
   const mentioned = new Set(variablesOf(action, model));
   const project = (node: Action): Action => {
     if (node.kind !== "atom") return { ...node, operands: node.operands.map(project) };
     return node.assigned.length > 0 && !node.assigned.some((uid) => mentioned.has(uid)) ? TRUE : node;
   };
-  return implies(toAction(action, model), project(next));
+  return implies({ kind: "and", operands: [...conditions, toAction(action, model)] }, project(next));
 };
 
 const TRUE: Action = { kind: "and", operands: [] };
@@ -90,18 +100,22 @@ const toAction = (formula: FormulaPart, model: SpecModel): Action => {
   const part = unfoldPart(formula, model);
   if (part.isPositive && part.expression.kind === "apply" && part.expression.operator.name === "FALSE")
     return FALSE;
+  const angled = part.isPositive ? operandOf(part.expression, "$AngleAct") : undefined;
+  if (angled !== undefined)
+    return { kind: "and", operands: [toAction({ ...part, expression: angled }, model), toAtom(part, model)] };
   const { connective, parts = [] } = decomposeFormula(part) ?? {};
-  if (connective !== "and" && connective !== "or" && connective !== "exists")
-    return {
-      kind: "atom",
-      text: `${part.isPositive ? "" : "~"}${shapeOf(part.expression)}`,
-      assigned: assignedBy(part, model),
-    };
+  if (connective !== "and" && connective !== "or" && connective !== "exists") return toAtom(part, model);
   return {
     kind: connective === "and" ? "and" : "or",
     operands: parts.map((inner) => toAction(inner, model)),
   };
 };
+
+const toAtom = (part: FormulaPart, model: SpecModel): Action => ({
+  kind: "atom",
+  text: `${part.isPositive ? "" : "~"}${shapeOf(part.expression)}`,
+  assigned: assignedBy(part, model),
+});
 
 /**
  * Returns a text in which all parameters and bound symbols look alike. The arguments of a fair action are thus taken

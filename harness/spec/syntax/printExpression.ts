@@ -16,6 +16,7 @@ import {
   type Parameter,
   type SpecModel,
 } from "./expression.ts";
+import { printEnabled } from "./enabledInInstance.ts";
 import { LIBRARY_INSTANCES, RESERVED_PREFIX } from "../generate/moduleText.ts";
 import {
   bind,
@@ -480,6 +481,8 @@ const writeRecursiveFunction: Writer = ({ bound: [self, ...groups], operands }, 
 
 const WRITERS: Readonly<Record<string, Writer>> = {
   "'": delimited("(", "", ")'"),
+  ENABLED: ({ operands }, scope) =>
+    operands.map((action) => printEnabled(action, scope, printSubstitute)).join(""),
   "\\lnot": delimited("(~", "", ")"),
   $ConjList: delimited("(", " /\\ ", ")"),
   $DisjList: delimited("(", " \\/ ", ")"),

@@ -38,6 +38,9 @@ Begin(number) == x \in 1..3 /\ number = 2 /\ y = 0
 Prepare(number) == Begin(number + 0)
 Changes(subscript) == <<x' \in 0..1 /\ y' = 0>>_subscript
 Stays(value) == value = 0 /\ ~ENABLED (x' = 1 /\ UNCHANGED (value + 0))
+RECURSIVE AllZero(_)
+AllZero(s) == IF s = <<>> THEN TRUE ELSE s[1] = 0 /\ AllZero(SubSeq(s, 2, Len(s)))
+Zeros(count) == AllZero([i \in 1..count |-> 0] \o <<0>>)
 Primed(value) == value'
 Map(Op(_), value) == Op(value)
 Update(f, Op(_)) == [f EXCEPT ![1] = Op(@)]
@@ -89,6 +92,8 @@ const UNCHANGED: readonly Case[] = [
   inNext(r`Step(Open[1, 1] /\ Table[2].ok /\ ~Table[1].ok)`, "0,1"),
   inNext(r`Becomes[2] /\ y' = 0`, "0,2"),
   [r`Is[2] /\ y = 0`, "FALSE", "2"],
+  // This would not end if each level of the recursion evaluated the arguments of all outer levels.
+  inNext("Step(Zeros(60 * x'))", "0,1"),
   holds("ENABLED Becomes[1]"),
   holds("~I!Can(I!Differ)"),
   holds("I!Remembered"),
@@ -137,6 +142,18 @@ describe("the patches for TLC's evaluator", () => {
     expect(await valuesOfX(ZERO, `Step(${expression} # <<>>)`)).toContain(
       "cannot evaluate @ in the next state",
     );
+  });
+
+  it("let the cfg override an action of an instance with one of the root module", async () => {
+    const body = "VARIABLE x\nINSTANCE Ticker\nBounded == x < 2 /\\ x' = x + 1\nEnds == <>(x = 2)";
+    const Ticker = r`EXTENDS Naturals
+VARIABLE x
+Tick == x' = x + 1
+Spec == x = 0 /\ [][Tick]_x /\ WF_x(Tick)`;
+    const cfg = "CONSTANT Tick <- [Ticker]Bounded SPECIFICATION Spec PROPERTY Ends";
+    expect(classifyRun(await checkModule(root, body, cfg, { others: { Ticker } }))).toEqual({
+      kind: "finished",
+    });
   });
 
   it("refuse what TLA+ does not define, or TLC cannot tell apart", async () => {

@@ -2,16 +2,13 @@ package tlc2.tool.impl;
 
 import static tla2sany.semantic.LevelConstants.ActionLevel;
 import static tla2sany.semantic.LevelConstants.VariableLevel;
+import static tlc2.tool.impl.Conf_Contexts.hasLevel;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
 import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.semantic.SymbolNode;
 import tlc2.output.EC;
 import tlc2.tool.Action;
 import tlc2.tool.BuiltInOPs;
@@ -26,7 +23,6 @@ import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Conf_FunctionFilters;
 import tlc2.value.impl.FcnLambdaValue;
-import tlc2.value.impl.LazyValue;
 import tlc2.value.impl.Value;
 import util.Assert;
 
@@ -57,7 +53,7 @@ final class Conf_Conjuncts {
     IStateFunctor out,
     CostModel costs
   ) {
-    return isApplication(node) || hasChangingArgument(tool, node, context, VariableLevel);
+    return isApplication(node) || hasChangingArgument(tool, node, context, state, VariableLevel);
   }
 
   static void initialStates(
@@ -71,7 +67,7 @@ final class Conf_Conjuncts {
   ) {
     Formula formula = isApplication(node)
       ? apply(tool, node, context, state, TLCState.Empty, EvalControl.Init, costs)
-      : call(tool, node, context, VariableLevel, costs);
+      : call(tool, node, context, state, VariableLevel);
     if (formula == HOLDS) tool.getInitStatesAppl(NAME, rest, TRUE, state, out, costs);
     else if (formula != null) tool.getInitStates(formula.node, rest, formula.context, state, out, costs);
   }
@@ -87,7 +83,7 @@ final class Conf_Conjuncts {
     INextStateFunctor out,
     CostModel costs
   ) {
-    return isApplication(node) || isAngleAction(node) || hasChangingArgument(tool, node, context, ActionLevel);
+    return isApplication(node) || isAngleAction(node) || hasChangingArgument(tool, node, context, to, ActionLevel);
   }
 
   static TLCState nextStates(
@@ -113,7 +109,7 @@ final class Conf_Conjuncts {
     }
     Formula formula = isApplication(node)
       ? apply(tool, node, context, from, to, EvalControl.Clear, costs)
-      : call(tool, node, context, ActionLevel, costs);
+      : call(tool, node, context, to, ActionLevel);
     if (formula == HOLDS) return tool.getNextStatesApplImpl(action, NAME, rest, TRUE, from, to, out, costs);
     return formula == null ? to : tool.getNextStates(action, formula.node, rest, formula.context, from, to, out, costs);
   }
@@ -166,11 +162,11 @@ final class Conf_Conjuncts {
     int level = EvalControl.isInit(control) ? VariableLevel : ActionLevel;
     int lazily = EvalControl.isInit(control) ? control : EvalControl.setKeepLazy(control);
     if (
-      hasLevel(operands[0], context, level, null) &&
+      hasLevel(operands[0], context, level) &&
       tool.eval(operands[0], context, from, to, lazily, costs) instanceof FcnLambdaValue function &&
       !function.hasRcd() &&
       !Conf_FunctionFilters.hasExcepts(function) &&
-      hasLevel((LevelNode) function.getBody(), function.getCon(), level, null)
+      hasLevel((LevelNode) function.getBody(), function.getCon(), level)
     ) {
       return new Formula(function.getBody(), tool.getFcnContext(function, operands, context, from, to, control, costs));
     }
@@ -182,11 +178,17 @@ final class Conf_Conjuncts {
     return ((BoolValue) value).val ? HOLDS : null;
   }
 
-  /** Whether a formula passes an argument to a definition, whose value depends on the variables that are being assigned. */
-  private static boolean hasChangingArgument(Tool tool, OpApplNode node, Context context, int level) {
+  /** Whether a formula passes an argument to a definition, whose value TLC would remember although it may change. */
+  private static boolean hasChangingArgument(
+    Tool tool,
+    OpApplNode node,
+    Context context,
+    TLCState assigned,
+    int level
+  ) {
     if (BuiltInOPs.getOpCode(node.getOperator().getName()) != 0) return false;
     for (ExprOrOpArgNode argument : node.getArgs()) {
-      if (hasLevel(argument, context, level, null)) {
+      if (mayChange(tool, argument, context, assigned, level)) {
         return (
           tool.lookup(node.getOperator(), context, false) instanceof OpDefNode definition &&
           definition.getBody() != null
@@ -196,40 +198,24 @@ final class Conf_Conjuncts {
     return false;
   }
 
+  /** The variables that are assigned at a call keep their values until it returns. TLC never remembers an action. */
+  private static boolean mayChange(Tool tool, ExprOrOpArgNode argument, Context context, TLCState assigned, int level) {
+    return (
+      argument.getLevel() < ActionLevel &&
+      hasLevel(argument, context, level) &&
+      new Conf_UnassignedReads(tool, assigned).occurIn(argument, context, level == VariableLevel)
+    );
+  }
+
   /** Returns the body of a definition, with arguments that do not remember a value which may change. */
-  private static Formula call(Tool tool, OpApplNode node, Context context, int level, CostModel costs) {
+  private static Formula call(Tool tool, OpApplNode node, Context context, TLCState assigned, int level) {
     OpDefNode definition = (OpDefNode) tool.lookup(node.getOperator(), context, false);
     ExprOrOpArgNode[] arguments = node.getArgs();
     Context inner = context;
     for (int index = 0; index < arguments.length; index++) {
-      boolean mayRemember = !hasLevel(arguments[index], context, level, null);
+      boolean mayRemember = !mayChange(tool, arguments[index], context, assigned, level);
       inner = inner.cons(definition.getParams()[index], tool.getVal(arguments[index], context, mayRemember));
     }
     return new Formula(definition.getBody(), inner);
-  }
-
-  /**
-   * Whether an expression has at least a level. SANY's level takes every parameter for a constant. `visited` has the
-   * arguments that have been followed, and may be null.
-   */
-  private static boolean hasLevel(LevelNode expression, Context context, int level, Set<Object> visited) {
-    if (expression.getLevel() >= level) return true;
-    if (expression.getLevelParams().isEmpty()) return false;
-    for (SymbolNode parameter : expression.getLevelParams()) {
-      Object binding = context.lookup(parameter);
-      LevelNode argument =
-        binding instanceof LazyValue lazy
-          ? (LevelNode) lazy.expr
-          : binding instanceof OpDefNode operator
-            ? operator
-            : null;
-      if (argument == null) continue;
-      if (visited == null && !argument.getLevelParams().isEmpty()) visited = Collections.newSetFromMap(
-        new IdentityHashMap<>()
-      );
-      if (visited != null && !visited.add(binding)) continue;
-      if (hasLevel(argument, binding instanceof LazyValue lazy ? lazy.con : context, level, visited)) return true;
-    }
-    return false;
   }
 }

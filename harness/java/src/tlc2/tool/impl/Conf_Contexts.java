@@ -2,10 +2,13 @@ package tlc2.tool.impl;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SymbolNode;
 import tlc2.tool.coverage.CostModel;
@@ -59,6 +62,33 @@ public class Conf_Contexts {
     return ownIndex < 0
       ? operator.getLevel() >= LevelConstants.ActionLevel
       : source.getMaxLevel(ownIndex) < LevelConstants.ActionLevel;
+  }
+
+  /** Whether an expression has at least a level. SANY's level takes every parameter for a constant. */
+  static boolean hasLevel(LevelNode expression, Context context, int level) {
+    return hasLevel(expression, context, level, null);
+  }
+
+  /** `visited` has the arguments that have been followed, and may be null. */
+  private static boolean hasLevel(LevelNode expression, Context context, int level, Set<Object> visited) {
+    if (expression.getLevel() >= level) return true;
+    if (expression.getLevelParams().isEmpty()) return false;
+    for (SymbolNode parameter : expression.getLevelParams()) {
+      Object binding = context.lookup(parameter);
+      LevelNode argument =
+        binding instanceof LazyValue lazy
+          ? (LevelNode) lazy.expr
+          : binding instanceof OpDefNode operator
+            ? operator
+            : null;
+      if (argument == null) continue;
+      if (visited == null && !argument.getLevelParams().isEmpty()) visited = Collections.newSetFromMap(
+        new IdentityHashMap<>()
+      );
+      if (visited != null && !visited.add(binding)) continue;
+      if (hasLevel(argument, binding instanceof LazyValue lazy ? lazy.con : context, level, visited)) return true;
+    }
+    return false;
   }
 
   /** Returns a context with the same bindings and no marks. Contexts that share a part have copies that share it. */

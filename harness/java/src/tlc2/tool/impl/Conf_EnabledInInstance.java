@@ -3,9 +3,12 @@ package tlc2.tool.impl;
 import java.lang.reflect.Field;
 import tla2sany.parser.SyntaxTreeNode;
 import tla2sany.semantic.ASTConstants;
+import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SymbolNode;
 import tlc2.tool.EvalControl;
 import tlc2.tool.TLCState;
@@ -25,28 +28,27 @@ import util.UniqueString;
  */
 public final class Conf_EnabledInInstance extends Conf_Contexts {
 
-  /** The slot of a variable's tool objects that has the use of its alias. TLC numbers its tools from 0. */
-  private static final int ALIAS = 6;
+  /** The slot of a variable's tool objects that has the uses of its two aliases. TLC numbers its tools from 0. */
+  private static final int ALIASES = 6;
+  /** The prefix of the parameters that stand for the variables of an instance in generated text (enabledInInstance.ts). */
+  private static final String GENERATED_VARIABLE = "Conf_variable";
 
   private static volatile Field capturedState;
 
-  /** A variable that stands for one of an instantiated module, under a name that no other variable has. */
+  /** A variable that stands for one of an instantiated module. */
   private static final class Alias extends OpDeclNode {
 
-    Alias(OpDeclNode variable) {
-      super(
-        UniqueString.uniqueStringOf(variable.getName() + " of module " + variable.getLocation().source()),
-        ASTConstants.VariableDeclKind,
-        LevelConstants.VariableLevel,
-        0,
-        null,
-        null,
-        SyntaxTreeNode.nullSTN
-      );
+    Alias(UniqueString name) {
+      super(name, ASTConstants.VariableDeclKind, LevelConstants.VariableLevel, 0, null, null, SyntaxTreeNode.nullSTN);
     }
   }
 
-  private Conf_EnabledInInstance() {}
+  /** Whether the aliases get names that no other variable has. */
+  private final boolean renames;
+
+  private Conf_EnabledInInstance(boolean renames) {
+    this.renames = renames;
+  }
 
   public static boolean isInInstance(Context context) {
     return firstSubstitution(context) != null;
@@ -54,12 +56,29 @@ public final class Conf_EnabledInInstance extends Conf_Contexts {
 
   /** Returns the context in which ENABLED evaluates its action. */
   public static Context withAliases(Context context) {
-    if (bindsPrimingOperator(firstSubstitution(context))) {
+    Context outside = firstSubstitution(context);
+    if (bindsPrimingOperator(outside)) {
       Assert.fail(
         "TLC cannot evaluate ENABLED in an instance, while an operator that primes its own parameter is passed to that instance."
       );
     }
-    return new Conf_EnabledInInstance().copy(context);
+    return new Conf_EnabledInInstance(mayPassVariables(outside)).copy(context);
+  }
+
+  /**
+   * Only an argument can bring the variables of an outer module into an instance. Without one, the aliases keep the names
+   * of their variables, so that the cfg can override an action of the instance with one of the root module.
+   */
+  private static boolean mayPassVariables(Context context) {
+    for (; context != null; context = restOf(context)) {
+      Object binding = isVariable(nameOf(context)) ? null : valueOf(context);
+      if (binding instanceof OpDefNode) return true;
+      if (
+        binding instanceof LazyValue argument &&
+        hasLevel((LevelNode) argument.expr, argument.con, LevelConstants.VariableLevel)
+      ) return true;
+    }
+    return false;
   }
 
   /** Returns the part of a context that starts at the newest substitution for a variable, or null. */
@@ -69,6 +88,7 @@ public final class Conf_EnabledInInstance extends Conf_Contexts {
   }
 
   private static boolean isVariable(SymbolNode name) {
+    if (name instanceof FormalParamNode) return name.getName().toString().startsWith(GENERATED_VARIABLE);
     return name != null && name.getKind() == ASTConstants.VariableDeclKind && !(name instanceof Alias);
   }
 
@@ -76,20 +96,26 @@ public final class Conf_EnabledInInstance extends Conf_Contexts {
   @Override
   protected Object copyBinding(SymbolNode name, Object binding) {
     if (!isVariable(name)) return super.copyBinding(name, binding);
-    OpApplNode alias = aliasOf((OpDeclNode) name);
-    if (binding instanceof LazyValue substitute && substitute.expr == alias) return binding;
+    OpApplNode alias = aliasesOf(name)[renames ? 1 : 0];
     Context hidden = Context.branch(Context.Empty.cons(alias.getOperator(), binding));
     return new LazyValue(alias, hidden, false, CostModel.DO_NOT_RECORD);
   }
 
-  private static synchronized OpApplNode aliasOf(OpDeclNode variable) {
-    if (variable.getToolObject(ALIAS) == null) {
-      OpApplNode use = new OpApplNode(new Alias(variable));
-      use.level = LevelConstants.VariableLevel;
-      use.levelChecked = 1;
-      variable.setToolObject(ALIAS, use);
+  private static synchronized OpApplNode[] aliasesOf(SymbolNode variable) {
+    if (variable.getToolObject(ALIASES) == null) {
+      UniqueString ownName = UniqueString.uniqueStringOf(
+        variable.getName() + " of module " + variable.getLocation().source()
+      );
+      variable.setToolObject(ALIASES, new OpApplNode[] { useOfAlias(variable.getName()), useOfAlias(ownName) });
     }
-    return (OpApplNode) variable.getToolObject(ALIAS);
+    return (OpApplNode[]) variable.getToolObject(ALIASES);
+  }
+
+  private static OpApplNode useOfAlias(UniqueString name) {
+    OpApplNode use = new OpApplNode(new Alias(name));
+    use.level = LevelConstants.VariableLevel;
+    use.levelChecked = 1;
+    return use;
   }
 
   /**

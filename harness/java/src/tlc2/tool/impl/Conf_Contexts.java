@@ -7,8 +7,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SymbolNode;
 import tlc2.tool.coverage.CostModel;
@@ -72,6 +74,14 @@ public class Conf_Contexts {
   /** `visited` has the arguments that have been followed, and may be null. */
   private static boolean hasLevel(LevelNode expression, Context context, int level, Set<Object> visited) {
     if (expression.getLevel() >= level) return true;
+    // Most arguments are a bare name, and iterating over SANY's hash set would cost a tenth of a model's time.
+    if (
+      expression instanceof OpApplNode use && use.getOperator() instanceof FormalParamNode name && name.getArity() == 0
+    ) {
+      return (
+        context.lookup(name) instanceof LazyValue lazy && hasLevel((LevelNode) lazy.expr, lazy.con, level, visited)
+      );
+    }
     if (expression.getLevelParams().isEmpty()) return false;
     for (SymbolNode parameter : expression.getLevelParams()) {
       Object binding = context.lookup(parameter);

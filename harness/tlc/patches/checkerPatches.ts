@@ -7,6 +7,9 @@ const DECEMBER_2026 = ["tlc2/value/impl/FcnLambdaValue", "matchExcepts("] as con
 
 const STORED_STRINGS = "util/Conf_StoredStrings";
 
+/** The proposed fix for #1076 lets the streams store the length, so that they can choose the encoding. */
+const STREAMS_FIXED = ["util/BufferedDataInputStream", "readString()"] as const;
+
 /**
  * The patches for the model checker, the parsers and the PlusCal translator. The builds that have each bug:
  *
@@ -69,13 +72,13 @@ export const CHECKER_PATCHES: readonly BugPatch[] = [
     className: "util/BufferedDataOutputStream",
     methods: ["writeString(Ljava/lang/String;)"],
     filter: { className: STORED_STRINGS, name: "write", replaces: "call", guard: "exceedsAscii" },
-    // The proposed upstream fix lets the streams store the length, so that they can choose the encoding.
-    fixedWith: ["util/BufferedDataInputStream", "readString()"],
+    proposedFix: STREAMS_FIXED,
   },
   {
     issue: 1076,
     className: "util/BufferedDataInputStream",
     methods: ["readString(I)"],
     filter: { className: STORED_STRINGS, name: "restore", replaces: "result" },
+    proposedFix: STREAMS_FIXED,
   },
 ];

@@ -8,6 +8,8 @@ export interface Patch {
   readonly filter: Filter;
   /** A class and the start of a member's signature that only builds with the upstream fix have. */
   readonly fixedWith?: readonly [className: string, member: string] | undefined;
+  /** Like `fixedWith`, for a fix that the newest tested build does not have yet. */
+  readonly proposedFix?: readonly [className: string, member: string];
   /** A class that only the builds with the bug have. */
   readonly requires?: string;
 }

@@ -43,7 +43,7 @@ const FORMULAS = [
   "LET f == [[r |-> Pairs(p)] EXCEPT !.r[1, 1] = 5] g == [f EXCEPT !.r[1, 2] = 6] IN f # g /\\ g.r[1, 1] = 5",
   "LET f == (2 :> p) @@ (1 :> 7) IN PrintT(f) /\\ f[1] = 7",
   "[{} -> Nat] = [{} -> {p}] /\\ [Nat -> {}] = [{p} -> {}] /\\ [{} -> {}] # [{p} -> {}]",
-  "[{p} -> [a : Nat, b : {}]] = [{p + 1} -> Nat \\X {}] /\\ [{p} -> Nat \\ {0}] # [{p + 1} -> Nat \\ {0}]",
+  "[{p} -> [a : Nat, b : {}]] = [{p + 1} -> Nat \\X {}]",
   "IsFiniteSet([{} -> Nat]) /\\ IsFiniteSet([Nat -> {}]) /\\ IsFiniteSet([Nat -> {p}]) /\\ ~IsFiniteSet([Nat -> {0, 1}])",
   "IsFiniteSet([a : Nat, b : {}]) /\\ IsFiniteSet(Nat \\X {}) /\\ ~IsFiniteSet([a : Nat]) /\\ ~IsFiniteSet(Nat \\X {p})",
   "IsFiniteSet(Seq({})) /\\ ~IsFiniteSet(Seq({p})) /\\ ~IsFiniteSet(Seq([{} -> {}]))",
@@ -166,6 +166,12 @@ const hasCommunityModules = found.ok && found.value.jar.support.modules.includes
 describe("the patches for TLC's bugs", () => {
   it.each([...FORMULAS, ...ENABLED_ACTIONS])("%s holds, with %s", async (formula, inner) => {
     expect(await evaluate(formula, inner)).toEqual({ kind: "finished" });
+  });
+
+  // The upstream fix for #1407 makes this an error.
+  it.runIf(isOldBuild)("compare sets of functions whose range cannot be listed", async () => {
+    const formula = "[{p} -> Nat \\ {0}] # [{p + 1} -> Nat \\ {0}]";
+    expect(await evaluate(formula, "TRUE")).toEqual({ kind: "finished" });
   });
 
   it.runIf(isOldBuild).each([...FORMULAS, ...ENABLED_ACTIONS])(

@@ -61,7 +61,7 @@ const EXACT: readonly Comparison[] = [
     "M!SumSet(a .. (a + 2))",
     "M!SumSet((a .. (a + 2)) \\cup ((a + 1) .. (a + 3)))",
     "M!SumSet(UNION {a .. (a + 2), (a + 1) .. (a + 3), {b}})",
-    "M!FoldSet(LAMBDA s, n : n + 1, a, SUBSET {a} \\cup SUBSET {a, b})",
+    "M!FoldSet(LAMBDA s, n : n + 1, a, (SUBSET {a}) \\cup SUBSET {a, b})",
     "M!Quantify(UNION {a .. (a + 2), (a + 1) .. (a + 3)}, LAMBDA n : n >= b)",
     "<<M!Max({a, b}), M!Min({a, b})>>",
   ].map((formula): Comparison => ["FiniteSetsExt", formula, FEW, FEW]),

@@ -172,7 +172,8 @@ Leaves == <>(x = 1)`;
   expect(models.map(({ verdict }) => verdict)).toEqual(
     isRefused ? [null, null, null] : [null, "conforms", "diverges"],
   );
-  expect(errors[0]).toMatchObject({ code: isRefused ? "SPC038" : "CFG045" });
+  if (isRefused) expect(errors[0]).toMatchObject({ code: "SPC038" });
+  else expect(errors).toMatchObject([{ code: "CFG045" }]);
 });
 
 describe("a cfg with generated text between its words", () => {
